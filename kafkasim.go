@@ -82,7 +82,8 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return set, err
 	}
 	if !o.SkipCause {
-		if err = o.Replayer.FindRootCause(ctx); err == nil && !o.SkipReplay {
+		err = o.Replayer.FindRootCause(ctx)
+		if err == nil && !o.SkipReplay {
 			err = o.Replayer.RecordPlayback(ctx)
 		}
 	}

@@ -53,7 +53,8 @@ func versionOfBuild(info *debug.BuildInfo) string {
 	if !isKnown {
 		return unknownVersion
 	}
-	if found := regex.Cached(`^([\d.]+)-(?:.*\.)?\d{14}-([0-9a-f]{7})[0-9a-f]{5}(\+dirty)?$`).FindStringSubmatch(version); found != nil {
+	found := regex.Cached(`^([\d.]+)-(?:.*\.)?\d{14}-([0-9a-f]{7})[0-9a-f]{5}(\+dirty)?$`).FindStringSubmatch(version)
+	if found != nil {
 		return found[1] + "-dev.g" + found[2] + strings.Replace(found[3], "+", ".", 1)
 	}
 	return strings.Replace(version, "+dirty", "-dirty", 1)

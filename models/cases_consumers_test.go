@@ -128,7 +128,8 @@ func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 			if lag := metricValuesPerRun(t, set, "lag.time")[0]; !(lag >= c.lag[0] && lag <= c.lag[1]) {
 				t.Errorf("%s, %s: up to %.1f s behind, want %v", c.framework, model, lag, c.lag)
 			}
-			if downtime := 4*12*60 - metricValuesPerRun(t, set, "consumers.time")[0]; !(math.Abs(downtime-c.downtime) <= 1) {
+			downtime := 4*12*60 - metricValuesPerRun(t, set, "consumers.time")[0]
+			if !(math.Abs(downtime-c.downtime) <= 1) {
 				t.Errorf("%s, %s: the member is away for %.1f s, want %.0f", c.framework, model, downtime, c.downtime)
 			}
 		}

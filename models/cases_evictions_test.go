@@ -72,7 +72,8 @@ faults: [{at: 12 s, kind: slow_downstream, target: members of g, factor: 30, dur
 				for _, f := range []struct{ metric, statistic string }{
 					{"lag.time", "max"}, {"lag.records", "max"}, {"records.duplicated.consumed", "value"},
 				} {
-					if x, y := meanOverRuns(t, batch, f.metric, f.statistic), meanOverRuns(t, flow, f.metric, f.statistic); !(max(x, y) <= 1.5*min(x, y)) {
+					x, y := meanOverRuns(t, batch, f.metric, f.statistic), meanOverRuns(t, flow, f.metric, f.statistic)
+					if !(max(x, y) <= 1.5*min(x, y)) {
 						t.Errorf("%s is %.0f in the batch model and %.0f in the flow model", f.metric, x, y)
 					}
 				}

@@ -31,7 +31,8 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 			}
 			spec := loadTestdataScenario(t, "mirror-of-large-records", overrides...)
 			set := simulateWithModel(t, spec, model, nil)
-			if warned := len(spec.Warnings) == 1 && spec.Warnings[0].Kind == "forwarded_record_too_large"; warned == fixed {
+			warned := len(spec.Warnings) == 1 && spec.Warnings[0].Kind == "forwarded_record_too_large"
+			if warned == fixed {
 				t.Errorf("%v: warnings %v", overrides, spec.Warnings)
 			}
 			lag, generated := metricValuesPerRun(t, set, "lag.time{group=mirror}"), metricValuesPerRun(t, set, "records.generated")

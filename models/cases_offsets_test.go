@@ -34,7 +34,8 @@ func TestBatchModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 					t.Errorf("%v: of %v records %v were acknowledged and %v read, want %v read", overrides, n, acked[i], delivered[i], wantDelivered)
 				}
 			}
-			if warned := len(set.Warnings) > 0 && strings.Contains(set.Warnings[0].Text, setting+": 2"); warned == (factor != "") {
+			warned := len(set.Warnings) > 0 && strings.Contains(set.Warnings[0].Text, setting+": 2")
+			if warned == (factor != "") {
 				t.Errorf("%v: warnings %q", overrides, set.Warnings)
 			}
 		}

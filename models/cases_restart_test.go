@@ -29,7 +29,8 @@ func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 			t.Errorf("replication %d: %v unclean elections and %v records lost", i+1, unclean[i], lost[i])
 		}
 	}
-	if mean := sum / float64(len(stalls)); !(mean >= 12.5 && mean <= 16.5) || slices.Min(stalls) < 9 || slices.Max(stalls) > 18 {
+	mean := sum / float64(len(stalls))
+	if !(mean >= 12.5 && mean <= 16.5) || slices.Min(stalls) < 9 || slices.Max(stalls) > 18 {
 		t.Errorf("writes stand still for %.4g s in the mean, and from %v to %v s", mean, slices.Min(stalls), slices.Max(stalls))
 	}
 }

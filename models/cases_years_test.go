@@ -39,13 +39,15 @@ func TestYearlyRegionLossCountsUnmirroredRecords(t *testing.T) {
 	const standby = "producers.relay.standby={topic: payments, after: 30 s}"
 	for _, overrides := range [][]string{nil, {standby}} {
 		set := simulateWithModel(t, loadTestdataScenario(t, "years-region-loss", overrides...), "years", nil)
-		if lost := set.MeanOrZero("records.lost.acked") / lossesPerYear; lost < 0.9*roundTripRecords || lost > 1.1*roundTripRecords {
+		lost := set.MeanOrZero("records.lost.acked") / lossesPerYear
+		if lost < 0.9*roundTripRecords || lost > 1.1*roundTripRecords {
 			t.Errorf("%v: %v records are lost with the region, want about %v", overrides, lost, roundTripRecords)
 		}
 		if rejected := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); rejected > 0 {
 			t.Errorf("%v: the outbox loses %v records a year", overrides, rejected)
 		}
-		if c := set.Years.Covered; len(c) != 1 || c[0].Failure != result.RegionLoss || !slices.Equal(c[0].Clusters, []string{"east"}) {
+		c := set.Years.Covered
+		if len(c) != 1 || c[0].Failure != result.RegionLoss || !slices.Equal(c[0].Clusters, []string{"east"}) {
 			t.Errorf("%v: covers %v", overrides, c)
 		}
 	}

@@ -116,7 +116,8 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
 		}},
 	} {
-		if got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; !(math.Abs(got-c.want) <= 15) {
+		got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100
+		if !(math.Abs(got-c.want) <= 15) {
 			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
 		}
 	}
@@ -138,7 +139,8 @@ producers: [{name: app, topic: events, rate: 1 MB/s, record_size: 1 KB}]
 faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, duration: 1 min}]
 `))
 	const want = 12 * 100 * (100 * (1 << 29) / 4e6)
-	if got := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
+	got := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil)
+	if !(math.Abs(got/want-1) < 0.2) {
 		t.Errorf("under_replicated.time is %.3g s a year, want %.3g s", got, want)
 	}
 }
@@ -171,7 +173,8 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 		spec := mustParse(t, "catch-up", []byte(text), overrides...)
 		batch, flow := simulateWithModel(t, spec, "batch", &cache), simulateWithModel(t, spec, "flow", &cache)
 		for _, name := range []string{"under_replicated.time{topic=bulk}", "under_replicated.time{topic=jobs}"} {
-			if want, got := metricValuesPerRun(t, batch, name)[0], metricValuesPerRun(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
+			want, got := metricValuesPerRun(t, batch, name)[0], metricValuesPerRun(t, flow, name)[0]
+			if !(math.Abs(got/want-1) < 0.15) {
 				t.Errorf("%s: %s is %.0f s in the flow model and %.0f s in the batch model", overrides, name, got, want)
 			}
 		}

@@ -67,7 +67,8 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 			names = append(names, "disk.used")
 		}
 		for _, name := range names {
-			if want, got := meanOverRuns(t, batch, name), meanOverRuns(t, flow, name); !(math.Abs(got-want) <= 0.2*want) || want == 0 && name == "records.superseded" {
+			want, got := meanOverRuns(t, batch, name), meanOverRuns(t, flow, name)
+			if !(math.Abs(got-want) <= 0.2*want) || want == 0 && name == "records.superseded" {
 				t.Errorf("%q: %s is %.4g in the flow model and %.4g in the batch model", settings, name, got, want)
 			}
 		}
@@ -89,7 +90,8 @@ func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 		if size := set.MeanOrZero("compaction.size"); !(math.Abs(size/(3*3500*4000)-1) <= 0.06) {
 			t.Errorf("%s: the logs hold %g bytes, want 42 MB", model, size)
 		}
-		if set = simulateCompacted(t, model, append(settings, "cluster.config.log.cleaner.enable=false")...); set.MeanOrZero("records.superseded") > 0 {
+		set = simulateCompacted(t, model, append(settings, "cluster.config.log.cleaner.enable=false")...)
+		if set.MeanOrZero("records.superseded") > 0 {
 			t.Errorf("%s: records are superseded without a log cleaner", model)
 		}
 	}

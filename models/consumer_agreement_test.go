@@ -62,7 +62,8 @@ faults:
 		if v.exceedsTolerance || stat.Mean(valuesPerRun(flowSet, c.affectedMetric), nil) < 100 {
 			t.Errorf("%s: %s: %s; 20 %% is allowed, and it is a good part of a poll", c.commit, c.affectedMetric, v.summary)
 		}
-		if n := floats.Sum(valuesPerRun(flowSet, c.zeroMetric)) + floats.Sum(valuesPerRun(batchSet, c.zeroMetric)); n > 0 {
+		n := floats.Sum(valuesPerRun(flowSet, c.zeroMetric)) + floats.Sum(valuesPerRun(batchSet, c.zeroMetric))
+		if n > 0 {
 			t.Errorf("%s: %s is %g in all runs, want none", c.commit, c.zeroMetric, n)
 		}
 	}

@@ -133,7 +133,8 @@ func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult *res
 	t.Helper()
 	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // Use 11.25 s, which is 25 % more than the default of 9 s.
 	flowResult := runFileWithModel(t, "flow", file, batchResult.Replications, 2002, wrong)
-	if v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1); !v.exceedsTolerance {
+	v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1)
+	if !v.exceedsTolerance {
 		t.Errorf("leader.failover with a wrong price: %s; that was to be found", v.summary)
 	}
 }

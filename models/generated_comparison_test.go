@@ -82,7 +82,8 @@ func compareModels(text string) (found []propertyViolation, err error) {
 		if c.flowResult, err = (generatedScenarioRunner{scenarioYAML: text, modelName: "flow", runCount: stage.runs, cache: cache}).simulate(); err != nil {
 			return nil, err
 		}
-		if found, err = c.violations(); err != nil || len(found) == 0 {
+		found, err = c.violations()
+		if err != nil || len(found) == 0 {
 			break
 		}
 	}

@@ -101,7 +101,8 @@ func assertHardwareGuessIsStored(t *testing.T, set *result.Set) {
 func TestOmittedHardwareDoesNotChangeTheHash(t *testing.T) {
 	t.Parallel()
 	omitted := mustParse(t, "busy.yaml", []byte(busyScenario))
-	if named := mustParse(t, "busy.yaml", []byte(busyScenario), "cluster.hardware=container"); named.SHA256 != omitted.SHA256 {
+	named := mustParse(t, "busy.yaml", []byte(busyScenario), "cluster.hardware=container")
+	if named.SHA256 != omitted.SHA256 {
 		t.Errorf("the hash is %s with the default named, and %s without", named.SHA256, omitted.SHA256)
 	}
 }

@@ -76,7 +76,8 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]
 		{"batch by batch", batch.Grid.Count, batch.Grid.Step, len(batch.Series[0].Mean)},
 		{"a day", flowSet.Grid.Count, flowSet.Grid.Step, len(flowSet.Series[0].Mean)},
 	} {
-		if end := time.Duration(set.count-1) * set.step; end < 20*time.Second || end > 22*time.Second || set.points != set.count {
+		end := time.Duration(set.count-1) * set.step
+		if end < 20*time.Second || end > 22*time.Second || set.points != set.count {
 			t.Errorf("%s: time lines of %d points end at %v", set.name, set.points, end)
 		}
 	}

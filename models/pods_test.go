@@ -128,7 +128,8 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 				}
 				// The time series omits the last partial step of the run, so its sum may be short
 				// by one step's records.
-				if want := metricValuesPerRun(t, set, "records.delivered{producer=p}")[0]; !(math.Abs(sum-want) <= c.capacity*set.Grid.Step.Seconds()) {
+				want := metricValuesPerRun(t, set, "records.delivered{producer=p}")[0]
+				if !(math.Abs(sum-want) <= c.capacity*set.Grid.Step.Seconds()) {
 					t.Errorf("the series adds up to %.0f records, want %v", sum, want)
 				}
 			})

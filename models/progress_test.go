@@ -62,7 +62,8 @@ func TestCancellationStopsALaggingGroup(t *testing.T) {
 	const amongGroups = 0.36 // just after the stage of the groups has begun
 	last := 0.0
 	ctx = progress.BeginPhase(progress.Observe(ctx, func(_ progress.Phase, done float64) {
-		if last = done; done > amongGroups {
+		last = done
+		if done > amongGroups {
 			cancel()
 		}
 	}), "run")

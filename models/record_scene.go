@@ -71,7 +71,8 @@ func recordBatchScene(ctx context.Context, replay *impact.Replay) (*Recording, e
 	if err != nil {
 		return nil, err
 	}
-	if spec.Faults = faults; replay.Incident != nil {
+	spec.Faults = faults
+	if replay.Incident != nil {
 		scene.StartedAt = playback.MillisOf(replay.Incident.ClientAge)
 	}
 	return &Recording{Scene: scene, Spec: &spec, Replication: replication, IsSample: replay.Incident != nil}, nil

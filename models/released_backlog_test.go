@@ -15,7 +15,8 @@ func TestReleasedBacklogRarelyShowsAsLag(t *testing.T) {
 	spec, set := runRegressionScenario(t, "fast-consumers-hide-a-released-backlog")
 	for _, g := range spec.Groups {
 		peaks := lagPeakSeconds(t, set, g.Name)
-		if hidden := slices.DeleteFunc(slices.Clone(peaks), func(seconds float64) bool { return !(seconds < 30) }); len(hidden) < 6 {
+		hidden := slices.DeleteFunc(slices.Clone(peaks), func(seconds float64) bool { return !(seconds < 30) })
+		if len(hidden) < 6 {
 			t.Errorf("group %s has the lag peaks %.3g s; want at least 6 below 30 s", g.Name, peaks)
 		}
 	}

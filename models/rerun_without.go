@@ -79,7 +79,8 @@ type repeatedRun struct {
 func rerunInModelOf(
 	ctx context.Context, spec *scenario.Spec, options Options, original *result.Set, number int,
 ) (*result.Set, error) {
-	if options.Plane = original.Plane; options.Plane != modelname.Batch && options.Plane != modelname.Flow {
+	options.Plane = original.Plane
+	if options.Plane != modelname.Batch && options.Plane != modelname.Flow {
 		return nil, fmt.Errorf("scenario %s: only a run of the batch or flow model can be repeated without its faults", spec.Name)
 	}
 	return Rerun(ctx, spec, options, number)

@@ -48,7 +48,8 @@ func checkMean(t *testing.T, set *result.Set, metric string, want, deviation flo
 	t.Helper()
 	tolerance := 4 * deviation / math.Sqrt(float64(set.Replications))
 	got := meanOverRuns(t, set, metric)
-	if t.Logf("%s = %.4g, want %.4g ± %.2g", metric, got, want, tolerance); !(math.Abs(got-want) <= tolerance) {
+	t.Logf("%s = %.4g, want %.4g ± %.2g", metric, got, want, tolerance)
+	if !(math.Abs(got-want) <= tolerance) {
 		t.Errorf("%s is outside the tolerance", metric)
 	}
 }

@@ -112,7 +112,8 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 					variance = max(variance, stat.Mean(a, nil)/float64(len(a)))
 				}
 				v := compareWithTolerance(stat.Mean(a, nil), stat.Mean(b, nil), 3*math.Sqrt(variance), m.tolerance)
-				if t.Logf("%s: %s", m.name, v.summary); v.exceedsTolerance {
+				t.Logf("%s: %s", m.name, v.summary)
+				if v.exceedsTolerance {
 					t.Errorf("%s is further off than %g %%", m.name, 100*m.tolerance)
 				}
 			}

@@ -136,7 +136,8 @@ func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
 		if longest < 11 {
 			continue
 		}
-		if late++; result.DropNaN(rebalances.PerRunValues("value"))[run] == 0 {
+		late++
+		if result.DropNaN(rebalances.PerRunValues("value"))[run] == 0 {
 			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
 		}
 	}

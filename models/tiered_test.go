@@ -121,7 +121,8 @@ func TestRemoteReadTraffic(t *testing.T) {
 func (r metricRanges) check(t *testing.T, set *result.Set) {
 	t.Helper()
 	for name, want := range r {
-		if _, found := set.Metric(name); !found || !(set.MaxOrZero(name) >= want[0] && set.MaxOrZero(name) <= want[1]) {
+		_, found := set.Metric(name)
+		if !found || !(set.MaxOrZero(name) >= want[0] && set.MaxOrZero(name) <= want[1]) {
 			t.Errorf("%s is %g, want %g to %g", name, set.MaxOrZero(name), want[0], want[1])
 		}
 	}
@@ -191,7 +192,8 @@ func TestYearlyObjectStoreOutagesMatchClosedForm(t *testing.T) {
 	t.Parallel()
 	set := simulateTiered(t, "years", "duration=365 d", "cluster.logs=full", "cluster.hardware.disk=108 GB",
 		"faults=[{process: exponential, mtbf: 999 h, each: cluster, kind: object_store_outage, duration: {exponential: 1 h}}]")
-	if lost := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); !(math.Abs(lost/(60*212)-1) <= 0.03) {
+	lost := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired")
+	if !(math.Abs(lost/(60*212)-1) <= 0.03) {
 		t.Errorf("%.0f records are rejected per year, want %d", lost, 60*212)
 	}
 }

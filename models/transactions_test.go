@@ -60,7 +60,8 @@ consumers:
 				}
 				// Allow an error of 2 in about 36 transactions, because the first and the last may
 				// either commit or abort.
-				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); !(math.Abs(lost-x.lost) <= 2.0/36) {
+				lost := value("records.lost.expired", "value") / value("records.generated", "value")
+				if !(math.Abs(lost-x.lost) <= 2.0/36) {
 					t.Errorf("%s: %.3f of the records are lost, want %.3f", model, lost, x.lost)
 				}
 				lags = append(lags, value("lag.time", "max"))

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // Each scenario must be listed under one of Questions, and each question must have a scenario.
@@ -137,7 +137,8 @@ func normalizedSource(t *testing.T, name string, mayDiffer func(line string) boo
 	var kept strings.Builder
 	for line := range strings.Lines(body) {
 		line, _, _ = strings.Cut(line, "#")
-		if line = strings.TrimSpace(line); line != "" && !mayDiffer(line) {
+		line = strings.TrimSpace(line)
+		if line != "" && !mayDiffer(line) {
 			fmt.Fprintln(&kept, line)
 		}
 	}

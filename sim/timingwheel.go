@@ -112,7 +112,8 @@ func (w *timingWheel) removeFirst() {
 	}
 	w.occupiedSlots[group], w.occupiedGroups = slots, groups
 	w.firstInSlot[slot], x.next, w.firstFree = x.next, w.firstFree, w.earliest
-	if w.count--; w.count == 0 {
+	w.count--
+	if w.count == 0 {
 		return
 	}
 	group = (group + uint64(bits.TrailingZeros64(bits.RotateLeft64(groups, -int(group))))) % wheelGroupCount

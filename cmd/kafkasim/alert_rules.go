@@ -32,7 +32,8 @@ func (s *session) withAlertRules(t scenarioText) scenarioText {
 		}
 		names, t.alertOverrides = append(names, name), append(t.alertOverrides, scenario.Override{Path: scenario.AppendAlertsOverridePath, Value: name})
 	}
-	if read := s.relativeFileReader(t.name); t.readFile == nil && len(names) > 0 { // Let a scenario from stdin read the --alerts files, but no other files.
+	read := s.relativeFileReader(t.name)
+	if t.readFile == nil && len(names) > 0 { // Let a scenario from stdin read the --alerts files, but no other files.
 		t.readFile = func(name string) ([]byte, error) {
 			if !slices.Contains(names, name) {
 				return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("a scenario read from stdin cannot refer to other files")}

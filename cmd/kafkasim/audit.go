@@ -127,7 +127,8 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if err != nil {
 		return err
 	}
-	if report.Version = kafkasim.Version; in.setup != nil {
+	report.Version = kafkasim.Version
+	if in.setup != nil {
 		addAuditCost(report, in)
 	}
 	var patchErr error

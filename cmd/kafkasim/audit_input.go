@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/describe"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -37,7 +37,8 @@ func (s *session) auditInputFromFiles(ctx context.Context, paths []string, o *au
 		if err != nil {
 			return nil, err
 		}
-		if in.text = d.Text; len(project.Targets) > 1 && !o.quiet {
+		in.text = d.Text
+		if len(project.Targets) > 1 && !o.quiet {
 			s.logWrapped("", fmt.Sprintf("%s will have the scenario of the environment %s.", o.scenarioPath, project.Targets[0].Name))
 		}
 	}

@@ -68,11 +68,13 @@ func TestAuditOfRepositories(t *testing.T) {
 				t.Fatalf("%v: %+v", err, got)
 			}
 			for _, place := range places[path] {
-				if found := listPlaces(&r); !slices.ContainsFunc(found, func(text string) bool { return strings.HasPrefix(text, place+" ") || text == place }) {
+				found := listPlaces(&r)
+				if !slices.ContainsFunc(found, func(text string) bool { return strings.HasPrefix(text, place+" ") || text == place }) {
 					t.Errorf("no %q among %q", place, found)
 				}
 			}
-			if environments, rules := summarizeAudit(&r); got.exitCode != want.exitCode || environments != want.environments || rules != want.rules {
+			environments, rules := summarizeAudit(&r)
+			if got.exitCode != want.exitCode || environments != want.environments || rules != want.rules {
 				t.Errorf("got {%d, %q, %q}, want %+v; undecided: %q", got.exitCode, environments, rules, want, r.Undecided)
 			}
 		})

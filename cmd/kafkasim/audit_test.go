@@ -35,7 +35,8 @@ func TestAuditOfLiveClusterGivesCommands(t *testing.T) {
 func TestAuditReportRendersInBrowser(t *testing.T) {
 	chromium := browser.Require(t)
 	page := filepath.Join(t.TempDir(), "audit.html")
-	if got := executeCommand(models.Simulate, "audit", "../../docs/audit", "--rate", "20/s", "--quiet", "--report", page); got.exitCode != exitObjectiveFailed {
+	got := executeCommand(models.Simulate, "audit", "../../docs/audit", "--rate", "20/s", "--quiet", "--report", page)
+	if got.exitCode != exitObjectiveFailed {
 		t.Fatalf("%+v", got)
 	}
 	savePageForReview(t, page)
@@ -62,7 +63,8 @@ func TestInterruptedAuditPrintsItsFindings(t *testing.T) {
 		var stdout, stderr strings.Builder
 		code := p.run(ctx, []string{"audit", path, "--json", jsonPath}, strings.NewReader(""), &stdout, &stderr)
 		cancel()
-		if text := stdout.String(); code != exitInterrupted || !strings.Contains(text, want) || !strings.Contains(text, "untested") {
+		text := stdout.String()
+		if code != exitInterrupted || !strings.Contains(text, want) || !strings.Contains(text, "untested") {
 			t.Errorf("acks=%s: exit code %d, want %q and untested fixes in:\n%s%s", acks, code, want, text, stderr.String())
 		}
 		if _, err := os.Lstat(jsonPath); err == nil {

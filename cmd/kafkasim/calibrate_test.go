@@ -105,7 +105,8 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != kafkasim.Version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
 		t.Errorf("provenance %+v", p.Provenance)
 	}
-	if svg := mustReadFile(t, in("f.svg")); !strings.Contains(svg, "<svg") || !strings.Contains(svg, "produce.latency p99") {
+	svg := mustReadFile(t, in("f.svg"))
+	if !strings.Contains(svg, "<svg") || !strings.Contains(svg, "produce.latency p99") {
 		t.Errorf("the plot is %.200s", svg)
 	}
 	// Fitting to the saved measurement gives the same profile again.

@@ -62,7 +62,8 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		e := &baseline.Scenarios[i]
 		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
 		if !nameMatches {
-			if states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current); states[e.Name] == fileNotInArguments {
+			states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current)
+			if states[e.Name] == fileNotInArguments {
 				continue
 			}
 		}
@@ -142,7 +143,8 @@ func (s *session) baselineFileState(e *gate.BaselineEntry, baseline string, args
 	source := filepath.FromSlash(e.ScenarioPath)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
-		if paths = append(paths, filepath.Join(dir, source)); dir == filepath.Dir(dir) {
+		paths = append(paths, filepath.Join(dir, source))
+		if dir == filepath.Dir(dir) {
 			break
 		}
 	}

@@ -31,7 +31,8 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
-	if o.modelName = model; model == modelname.Yearly {
+	o.modelName = model
+	if model == modelname.Yearly {
 		return usageError(errors.New("--tenants does not support the yearly model; shorten the scenario's duration to minutes or days"))
 	}
 	runs, notes := tenantClusterLayouts(base, spec, all)

@@ -200,7 +200,8 @@ func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []str
 		var first, rest []string // Put the overrides that replace an autoscaler first, so that the others modify the new one.
 		for k, key := range keys {
 			changes, note := vary.AutoscalerOverrides(spec, key, t.variedValues[k])
-			if first = append(first, changes...); len(changes) == 0 {
+			first = append(first, changes...)
+			if len(changes) == 0 {
 				rest = append(rest, t.overrides[k])
 			}
 			if note != "" && !slices.Contains(notes, note) {

@@ -110,7 +110,8 @@ func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
 		t.Fatalf("%v: %+v", err, got)
 	}
 	const twoReplicas, threeReplicas = 2, 3 // the rows with acks=all
-	if i := table.RecommendedRowIndex; i == nil || *i != threeReplicas || table.Rows[twoReplicas].Verdict != "pass" {
+	i := table.RecommendedRowIndex
+	if i == nil || *i != threeReplicas || table.Rows[twoReplicas].Verdict != "pass" {
 		t.Errorf("want three replicas to be recommended although two pass:\n%s", got.stdout)
 	}
 	if !slices.ContainsFunc(table.Warnings, func(w string) bool { return strings.Contains(w, "min.insync.replicas") }) {

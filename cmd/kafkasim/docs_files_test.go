@@ -171,7 +171,8 @@ func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // Look for a subheading only in sections 0, A, B, C and K of docs/kafka.md; the others have no numbered ones.
 					heading = "\n### " + citation[1] + citation[2] + " "
 				}
-				if cited++; !strings.Contains(text, heading) {
+				cited++
+				if !strings.Contains(text, heading) {
 					t.Errorf("%s/%s cites %s, which %s does not have", folder, path, citation[0], kafkaRulesDoc)
 				}
 			}

@@ -180,7 +180,8 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 			if b.text == c.stdout {
 				continue
 			}
-			if text = text[:b.byteOffset] + c.stdout + text[b.byteOffset+len(b.text):]; !update {
+			text = text[:b.byteOffset] + c.stdout + text[b.byteOffset+len(b.text):]
+			if !update {
 				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s", p.name, b.lineNumber, c.text, c.stdout))
 			}
 		default:

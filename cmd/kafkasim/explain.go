@@ -54,7 +54,8 @@ func (o *replayOptions) validate(disk *folder.Root, names []string, jsonPath str
 	}
 	for _, name := range names {
 		topicErr := replay.ExplainRequest{MetricNames: name}.Validate()
-		if _, statErr := disk.Stat(name); topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
+		_, statErr := disk.Stat(name)
+		if topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
 			return usageError(fmt.Errorf("%s is a value for --explain, not a scenario; use --explain=%s", name, name))
 		}
 	}

@@ -47,7 +47,8 @@ func generateScenario(seed uint64) string {
 	g.writeLine("replications: %s", g.pickByTimeScale([]string{"1", "2", "2", "5"}, []string{"1", "2"}, []string{"1", "2"}))
 	g.maybeWriteLine(0.2, "seed: %d", g.Uint64())
 	g.writeTopology()
-	if warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"; g.withProbability(0.2) && g.isValid(g.scenarioYAML.String()+warmup) {
+	warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"
+	if g.withProbability(0.2) && g.isValid(g.scenarioYAML.String()+warmup) {
 		g.scenarioYAML.WriteString(warmup)
 	}
 	faults := 7

@@ -21,7 +21,8 @@ func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 			text := generateScenario(seed)
 			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", generatedScenarioFile)
 			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet", "--json", "out.json")
-			if rejected := errors.Is(err, errScenarioRejected); rejected != errors.Is(validated, errScenarioRejected) || err != nil && !rejected {
+			rejected := errors.Is(err, errScenarioRejected)
+			if rejected != errors.Is(validated, errScenarioRejected) || err != nil && !rejected {
 				t.Errorf("validate: %v; run: %v\n%s\n%s", validated, err, text, output)
 			}
 		})

@@ -60,7 +60,8 @@ func TestGeneratedPairs(t *testing.T) {
 				if isLong || slices.Contains(sample, row) {
 					t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
 				}
-				if row++; !isLong && row > slices.Max(sample) {
+				row++
+				if !isLong && row > slices.Max(sample) {
 					break
 				}
 			}
@@ -178,7 +179,8 @@ func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario,
 			continue
 		}
 		text := ""
-		if _, seen := s.minimizedFailures.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
+		_, seen := s.minimizedFailures.LoadOrStore(err.Error(), true)
+		if !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
 			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.YAMLText, func(smaller string) bool {
 				if s.featureCatalog.CheckScenario(s.generatorTarget, smaller) != nil {
 					return false

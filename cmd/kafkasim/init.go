@@ -153,7 +153,8 @@ func (s *session) writeNewScenario(path string, text []byte) error {
 	if err := s.writeSchemaIfMissing(filepath.Join(filepath.Dir(path), schemaFileName)); err != nil {
 		s.logWrapped("warning: ", err.Error())
 	}
-	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)}); len(problems) > 0 {
+	_, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)})
+	if len(problems) > 0 {
 		s.logf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, result.ShellQuote(path))
 		return nil
 	}

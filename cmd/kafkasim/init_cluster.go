@@ -169,7 +169,8 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 		return nil, err
 	}
 	var err error
-	if p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d")); err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
+	p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d"))
+	if err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
 		return nil, usageError(fmt.Errorf("--past %q is not valid; use a duration from 1h to 14d", flags.historyLookback))
 	}
 	var token []byte

@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/audit"
-	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
-	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -160,7 +160,8 @@ func (s *session) scenarioFromFiles(ctx context.Context, paths []string, flags *
 		return nil, err
 	}
 	// A scenario is of little use without a cluster, even if only a laptop has one.
-	if i := slices.IndexFunc(project.Targets, func(t *audit.Target) bool { return t.Err == nil && t.Cluster() != nil }); i > 0 {
+	i := slices.IndexFunc(project.Targets, func(t *audit.Target) bool { return t.Err == nil && t.Cluster() != nil })
+	if i > 0 {
 		project.Targets = slices.Concat(project.Targets[i:i+1], project.Targets[:i], project.Targets[i+1:])
 	}
 	d, err := firstScenario(project, target)

@@ -78,7 +78,8 @@ func TestAbandonedCommandLeavesNoFile(t *testing.T) {
 		return nil, context.Canceled
 	}
 	args := []string{"run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json")}
-	if code := p.run(t.Context(), args, nil, io.Discard, io.Discard); code != exitInterrupted || len(listDir(t, dir)) > 0 {
+	code := p.run(t.Context(), args, nil, io.Discard, io.Discard)
+	if code != exitInterrupted || len(listDir(t, dir)) > 0 {
 		t.Errorf("exit code %d, files %v", code, listDir(t, dir))
 	}
 }

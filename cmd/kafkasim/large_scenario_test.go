@@ -23,7 +23,8 @@ topics: [{name: busy, partitions: 1, replication_factor: 3}, {name: idle-*, coun
 producers: [{name: app, topic: busy, rate: 10/s, record_size: 200 B}]
 objectives: [records.lost.acked == 0]
 `
-	if spec, problems := (scenarioText{name: "wide", source: []byte(text)}).parse(); len(problems) > 0 || spec.ReducedRuns == 0 {
+	spec, problems := (scenarioText{name: "wide", source: []byte(text)}).parse()
+	if len(problems) > 0 || spec.ReducedRuns == 0 {
 		t.Fatalf("the runs are not reduced; problems: %v", problems)
 	}
 	path = filepath.Join(t.TempDir(), "wide.yaml")
@@ -60,7 +61,8 @@ func TestCheckOfLargeScenarioMatchesBaselineOfAllDefaultRuns(t *testing.T) {
 	}
 	check := []string{"check", path, "--baseline", filepath.Join(t.TempDir(), "baseline.yaml"), "--max-time", "1h"}
 	for _, flags := range [][]string{{"--update-baseline", "--set", "runs=20"}, {"--figures"}} {
-		if got := executeWithoutSearch(simulate, append(check, flags...)...); got.exitCode != exitOK || runs != scenario.DefaultRuns {
+		got := executeWithoutSearch(simulate, append(check, flags...)...)
+		if got.exitCode != exitOK || runs != scenario.DefaultRuns {
 			t.Errorf("%v: %d runs, %+v", flags, runs, got)
 		}
 	}

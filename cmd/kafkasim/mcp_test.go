@@ -275,7 +275,8 @@ func TestMCPReturnsTheRunsThatFinishInTime(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text = r.Content[0].(*mcp.TextContent).Text; !r.IsError {
+		text = r.Content[0].(*mcp.TextContent).Text
+		if !r.IsError {
 			break
 		}
 	}
@@ -291,7 +292,8 @@ func TestMCPCancellationFreesTheServer(t *testing.T) {
 	c := startMCP(t, "--max-time=1h")
 	for range 2 {
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-		if _, err := c.CallTool(ctx, &mcp.CallToolParams{Name: "run", Arguments: slowRun()}); !errors.Is(err, context.DeadlineExceeded) {
+		_, err := c.CallTool(ctx, &mcp.CallToolParams{Name: "run", Arguments: slowRun()})
+		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("the call returned %v, want it canceled", err)
 		}
 		cancel()

@@ -55,7 +55,8 @@ func setUpInputFiles(t *testing.T) map[string]string {
 		if got.exitCode != exitOK {
 			t.Fatalf("%s: exit code %d: %s", args, got.exitCode, got.stderr)
 		}
-		if all[name] = got.stdout; args[0] == "check" {
+		all[name] = got.stdout
+		if args[0] == "check" {
 			all[name] = mustReadFile(t, name)
 		}
 	}

@@ -33,7 +33,8 @@ func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	}}
 	var stdout, stderr strings.Builder
 	args := []string{"run", "leader-crash-acks-1", "--replications", "40", "--part", "1..20", "--json", path, "--parallel", "1"}
-	if code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr); code != exitInterrupted || stdout.String() != "" {
+	code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr)
+	if code != exitInterrupted || stdout.String() != "" {
 		t.Errorf("exit code %d, want %d; stdout %q", code, exitInterrupted, stdout.String())
 	}
 	if !strings.Contains(mustReadFile(t, path), `"partial": true`) {
@@ -89,7 +90,8 @@ func TestMergeComparesTheCommitsOfVersions(t *testing.T) {
 				o.Version = versions[i]
 				return models.SimulateRunRange(ctx, spec, o, span)
 			}}
-			if got := executeProgram(p, "run", "leader-crash-acks-1", "--runs", "2", "--part", filepath.Base(path), "--json", path); got.exitCode != exitOK {
+			got := executeProgram(p, "run", "leader-crash-acks-1", "--runs", "2", "--part", filepath.Base(path), "--json", path)
+			if got.exitCode != exitOK {
 				t.Fatalf("%+v", got)
 			}
 		}

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -405,7 +405,8 @@ func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.
 	if high, err = parseRate(to, recordSize); err != nil {
 		return 0, 1, 0, err
 	}
-	if low = high; isRange {
+	low = high
+	if isRange {
 		if strings.TrimLeft(from, "0123456789. ") == "" {
 			from += strings.TrimLeft(to, "0123456789. ")
 		}
@@ -425,7 +426,8 @@ func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.
 // parseRate parses a byte rate such as "10MB/s", or a record rate such as "2500/s", which is
 // multiplied by recordSize.
 func parseRate(text string, recordSize unit.Bytes) (unit.ByteRate, error) {
-	if number, isRecords := strings.CutSuffix(strings.ReplaceAll(text, " ", ""), "/s"); isRecords && !strings.HasSuffix(number, "B") && !strings.HasSuffix(number, "bit") {
+	number, isRecords := strings.CutSuffix(strings.ReplaceAll(text, " ", ""), "/s")
+	if isRecords && !strings.HasSuffix(number, "B") && !strings.HasSuffix(number, "bit") {
 		r, err := quantity.ParseThroughput(strings.ReplaceAll(number, "k", "K") + "B/s")
 		return r * unit.ByteRate(recordSize), requirePositiveRate(text, r, err)
 	}

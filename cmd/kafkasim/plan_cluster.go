@@ -63,7 +63,8 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 	if o.addedWorkloadPath != "" {
 		return s.reportAddedWorkload(l.scenarioText, cluster, out, o)
 	}
-	if cluster.Bill = capacity.NewBill(catalogues[0], spec, q, b.DiskSize); cluster.Bill != nil && l.assumedLoadNote != "" {
+	cluster.Bill = capacity.NewBill(catalogues[0], spec, q, b.DiskSize)
+	if cluster.Bill != nil && l.assumedLoadNote != "" {
 		cluster.Bill.DropResizingAdvice("the traffic is only assumed")
 	}
 	if o.findsCeiling {

@@ -16,12 +16,12 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -37,7 +37,8 @@ func generateDeployment(random *rng.Stream) deployment {
 	pick := func(list string) map[string]string {
 		picked := map[string]string{}
 		for pair := range strings.FieldsSeq(list) {
-			if name, values, _ := strings.Cut(pair, "="); random.IntN(3) == 0 {
+			name, values, _ := strings.Cut(pair, "=")
+			if random.IntN(3) == 0 {
 				choices := strings.Split(values, "|")
 				picked[name] = choices[random.IntN(len(choices))]
 			}
@@ -92,7 +93,8 @@ func checkEmittedSettings(t *testing.T, rules *platform.Rules, written, emitted 
 	t.Helper()
 	for name, value := range emitted {
 		r := rules.Ranges[name]
-		if n, _ := strconv.ParseInt(value, 10, 64); !rules.IsConfigurable(name) || r != (platform.Range{}) && (n < r.Min || r.Max > 0 && n > r.Max) {
+		n, _ := strconv.ParseInt(value, 10, 64)
+		if !rules.IsConfigurable(name) || r != (platform.Range{}) && (n < r.Min || r.Max > 0 && n > r.Max) {
 			t.Errorf("%s=%s is not allowed", name, value)
 		}
 	}
@@ -142,7 +144,8 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 func checkDeployment(t *testing.T, rules *platform.Platform, written, emitted deployment, spec *scenario.Spec, got *capacity.RecommendationJSON) {
 	t.Helper()
 	c, topic, notes := &spec.Clusters[0], &spec.Topics[0], strings.Join(got.PlatformNotes, "\n")
-	if version := c.Version.String(); emitted.version == "" || emitted.version != rules.Versions[version] || version != written.version && !strings.Contains(notes, version) {
+	version := c.Version.String()
+	if emitted.version == "" || emitted.version != rules.Versions[version] || version != written.version && !strings.Contains(notes, version) {
 		t.Errorf("%s is simulated and %q is emitted, with the notes %q", version, emitted.version, notes)
 	}
 	checkEmittedSettings(t, &rules.Broker, written.broker, emitted.broker, slices.Concat(c.Settings, c.OtherSettings), notes)

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -59,7 +59,8 @@ func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool
 	if err := w.parse(s); err != nil {
 		return nil, err
 	}
-	if w.hasAssumedGroups = isFlagSet("groups") && replacesGroups; w.hasAssumedGroups {
+	w.hasAssumedGroups = isFlagSet("groups") && replacesGroups
+	if w.hasAssumedGroups {
 		if err := w.assignGroups(s, o); err != nil {
 			return nil, err
 		}

@@ -89,7 +89,8 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 			continue
 		}
 		for _, args := range [][]string{{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...)} {
-			if got := executeWithoutSearch(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.exitCode != exitOK {
+			got := executeWithoutSearch(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...)
+			if got.exitCode != exitOK {
 				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.exitCode, got.stderr)
 			}
 		}
@@ -114,7 +115,8 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 	} {
 		simulations := 0
 		got, plans := executePlan(t, func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-			if simulations++; simulations <= c.simulations {
+			simulations++
+			if simulations <= c.simulations {
 				return emptyPartialResult(spec, 30), nil
 			}
 			<-ctx.Done()

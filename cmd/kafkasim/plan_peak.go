@@ -76,7 +76,8 @@ func (s *session) reportPeak(ctx context.Context, search *peak.Search, page *cap
 	case answer.Err != nil:
 		page.NotSimulatedReason = answer.Err.Error()
 	}
-	if code := map[result.Verdict]int{result.Fail: exitObjectiveFailed, result.Inconclusive: exitInconclusive}[page.Verdict()]; code != exitOK {
+	code := map[result.Verdict]int{result.Fail: exitObjectiveFailed, result.Inconclusive: exitInconclusive}[page.Verdict()]
+	if code != exitOK {
 		exitErr = cmp.Or(exitErr, silentExitError(code))
 	}
 	return errors.Join(s.writeCapacityReport(o, out, page.Report(), page.JSON()), exitErr)
@@ -158,7 +159,8 @@ func (s *session) simulatePeakWithoutBaselines(ctx context.Context, spec *scenar
 		objectives.Evaluate(set, spec)
 		for i := range set.Objectives { // Without baselines, only a group that falls behind has any lag.
 			o := &set.Objectives[i]
-			if name, _ := result.SplitMetricName(o.Metric); name == metricname.LagTime && o.Verdict == result.NoData && len(spec.Groups) > 0 && set.FindOmission(o.Metric) == nil {
+			name, _ := result.SplitMetricName(o.Metric)
+			if name == metricname.LagTime && o.Verdict == result.NoData && len(spec.Groups) > 0 && set.FindOmission(o.Metric) == nil {
 				o.Verdict = result.Pass
 			}
 		}

@@ -131,7 +131,8 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 			continue
 		}
 		t.Logf("seed %d: %v", seed, flags)
-		if got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...); got.exitCode != exitOK {
+		got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...)
+		if got.exitCode != exitOK {
 			missed++
 			t.Errorf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
 		}
@@ -162,7 +163,8 @@ objectives: [max(lag.time) < 5 min]
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o := set.Objectives[0]; o.IsBeyondLimit() != (want == result.Fail) || (o.Verdict == result.Pass) != (want == result.Pass) {
+		o := set.Objectives[0]
+		if o.IsBeyondLimit() != (want == result.Fail) || (o.Verdict == result.Pass) != (want == result.Pass) {
 			t.Errorf("%s consumers: got %+v, want %v", members, o, want)
 		}
 	}
@@ -214,13 +216,15 @@ func TestBlackFridayIsCalculated(t *testing.T) {
 	}
 	for _, c := range answer.Changes {
 		enlargesDisks := slices.ContainsFunc(c.Overrides, func(o string) bool { return strings.HasPrefix(o, "cluster.hardware.disk=") })
-		if staysHigher := c.PriceAfterwards > answer.Bill.Price+1; staysHigher != enlargesDisks || !(c.Price > c.PriceAfterwards) {
+		staysHigher := c.PriceAfterwards > answer.Bill.Price+1
+		if staysHigher != enlargesDisks || !(c.Price > c.PriceAfterwards) {
 			t.Errorf("only larger disks are paid for after the peak, but today's bill is %.0f and the change is %+v", answer.Bill.Price, c)
 		}
 		if strings.Contains(strings.Join(c.Overrides, " "), "retention") {
 			t.Errorf("%v deletes data", c.Overrides)
 		}
-		if after, code := planPeak(t, path, slices.Concat(peak, setFlags(c.Overrides))...); !after.Holds || code != exitOK {
+		after, code := planPeak(t, path, slices.Concat(peak, setFlags(c.Overrides))...)
+		if !after.Holds || code != exitOK {
 			t.Errorf("%v is incomplete: %+v", c.Overrides, after.Limits[0])
 		}
 	}
@@ -236,7 +240,8 @@ func TestBlackFridayChangesMeetTheObjectives(t *testing.T) {
 		t.Fatalf("%+v", answer)
 	}
 	for _, c := range answer.Changes {
-		if got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path}, peak, setFlags(c.Overrides))...); !c.IsConfirmed || got.exitCode != exitOK {
+		got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path}, peak, setFlags(c.Overrides))...)
+		if !c.IsConfirmed || got.exitCode != exitOK {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}

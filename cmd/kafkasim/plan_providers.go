@@ -162,7 +162,8 @@ func filterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Cat
 			return !matches && !matchesBase
 		})
 	}
-	if catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 }); len(catalogues) == 0 {
+	catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 })
+	if len(catalogues) == 0 {
 		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s", glob, strings.Join(names, ", "))
 	}
 	return catalogues, nil
@@ -190,7 +191,8 @@ func (s *session) planProviders(isFlagSet func(flag string) bool, args []string,
 		}
 		p.Request = new(*request.Request)
 		p.Request.Demand = c.AdaptDemand(p.Request.Demand)
-		if p.Recommendation = c.Recommend(p.Request); o.optimizes {
+		p.Recommendation = c.Recommend(p.Request)
+		if o.optimizes {
 			p.ApplySavings()
 			if err := s.compressWorkload(p); err != nil {
 				return nil, err
@@ -254,7 +256,8 @@ func (s *session) chooseProvider(ctx context.Context, all []*capacityPlanningSta
 		}
 	}
 	rankProviders(all)
-	if best = all[0]; len(all) > 1 {
+	best = all[0]
+	if len(all) > 1 {
 		for _, p := range all {
 			best.Providers = append(best.Providers, &p.Planner)
 		}
@@ -268,11 +271,13 @@ func (s *session) chooseProvider(ctx context.Context, all []*capacityPlanningSta
 // verifyProvider simulates a provider's plans. --safety allows the time to try a second instance type.
 func (s *session) verifyProvider(ctx context.Context, p *capacityPlanningState, o *planOptions) (err error) {
 	second := *p
-	if p.exitErr, err = s.verifyPlans(ctx, p, o); err != nil || !o.comparesSafety || p.CheaperRunnerUp() == nil {
+	p.exitErr, err = s.verifyPlans(ctx, p, o)
+	if err != nil || !o.comparesSafety || p.CheaperRunnerUp() == nil {
 		return err
 	}
 	second.Recommendation.Plans, second.Recommendation.Alternatives = []plan.Plan{*p.CheaperRunnerUp()}, slices.Clone(p.Recommendation.Alternatives)
-	if second.exitErr, err = s.verifyPlans(ctx, &second, o); err == nil && second.exitErr == nil && second.CompareRank(&p.Planner) < 0 {
+	second.exitErr, err = s.verifyPlans(ctx, &second, o)
+	if err == nil && second.exitErr == nil && second.CompareRank(&p.Planner) < 0 {
 		*p = second
 	}
 	return err

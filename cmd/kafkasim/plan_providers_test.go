@@ -169,7 +169,8 @@ func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 		return set, err
 	}, "--in 100MB/s --safety").SafetyOptions
 	for i, want := range []int{330, 331, 320, 130, 330} {
-		if o := &options[i]; int(o.Durability.Nines) != 1000*o.Cluster.BrokerCount+want || o.Cluster.InstanceType != options[0].Cluster.InstanceType {
+		o := &options[i]
+		if int(o.Durability.Nines) != 1000*o.Cluster.BrokerCount+want || o.Cluster.InstanceType != options[0].Cluster.InstanceType {
 			t.Errorf("%s is priced with %d %s, but simulated as %g", o.Name, o.Cluster.BrokerCount, o.Cluster.InstanceType, o.Durability.Nines)
 		}
 	}
@@ -186,7 +187,8 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 		}
 	}
 	// A year has 50 × 31.5 million records; 1 % allows for its exact length and for failed sends.
-	if d := acks.Durability; !(math.Abs(float64(d.LostRecords)/(50*31.5e6)*math.Pow(10, float64(d.Nines))-1) < 0.01) {
+	d := acks.Durability
+	if !(math.Abs(float64(d.LostRecords)/(50*31.5e6)*math.Pow(10, float64(d.Nines))-1) < 0.01) {
 		t.Errorf("acks=1 has %+v", d)
 	}
 	if !planned.Zone.Survives || planned.Zone.RPORecords != 0 || zone.Zone.Survives || planned.Region.Survives {

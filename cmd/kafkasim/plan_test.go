@@ -69,7 +69,8 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	}
 	messages.Check(t, "answer", firstSentence(decoded.Headline))
 	messages.Check(t, "3 brokers", linesMatching(got.stdout, `^\W*3 m7g.large`))
-	if first := decoded.Plans[0]; first.BrokerCount != 12 || !first.Simulation.Passed || len(first.Simulation.FailedSmallerClusters) != 2 {
+	first := decoded.Plans[0]
+	if first.BrokerCount != 12 || !first.Simulation.Passed || len(first.Simulation.FailedSmallerClusters) != 2 {
 		t.Errorf("the JSON has %d brokers, proof %+v", first.BrokerCount, first.Simulation)
 	}
 	source, err := os.ReadFile(written)
@@ -102,7 +103,8 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 		}
 		return set, nil
 	}
-	if got := executeCommand(simulateDay, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page); got.exitCode != exitOK {
+	got := executeCommand(simulateDay, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page)
+	if got.exitCode != exitOK {
 		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 	savePageForReview(t, page)
@@ -131,7 +133,8 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	dir, simulations := t.TempDir(), 0
 	cluster := filepath.Join(dir, "cluster.yaml")
 	got, decoded := executePlan(t, func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		if simulations++; simulations == 1 {
+		simulations++
+		if simulations == 1 {
 			return emptyPartialResult(spec, 1), nil
 		}
 		sendInterrupt(t)
@@ -157,7 +160,8 @@ func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 	messages := golden.NewMessages(t)
 	simulations := 0
 	got, decoded := executePlan(t, func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		if simulations++; simulations <= 1+capacity.MaxClusterEnlargements {
+		simulations++
+		if simulations <= 1+capacity.MaxClusterEnlargements {
 			return simulatorOverloadedBelow(1000)(ctx, spec, o)
 		}
 		sendInterrupt(t)
@@ -254,7 +258,8 @@ consumers:
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := executeCommand(nil, "plan", file, "--no-proof", "--write", written, "--json", jsonPath); got.exitCode != exitOK {
+	got := executeCommand(nil, "plan", file, "--no-proof", "--write", written, "--json", jsonPath)
+	if got.exitCode != exitOK {
 		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
@@ -266,7 +271,8 @@ consumers:
 		t.Fatalf("%v\n%s", problems, mustReadFile(t, written))
 	}
 	all := decoded.Plans[0].ConsumersPerGroup
-	if part, g := (all+3)/4, spec.Groups; g[0].Members != all || g[1].Members != part || g[2].Autoscaler.Max != all || all < 8 {
+	part, g := (all+3)/4, spec.Groups
+	if g[0].Members != all || g[1].Members != part || g[2].Autoscaler.Max != all || all < 8 {
 		t.Errorf("the plan says %d members, and the file\n%s", all, mustReadFile(t, written))
 	}
 }
@@ -285,7 +291,8 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 			if o.Plane != "years" {
 				return set, nil
 			}
-			if years++; nines == 0 {
+			years++
+			if nines == 0 {
 				sendInterrupt(t)
 				<-ctx.Done()
 				return nil, ctx.Err()

@@ -28,7 +28,8 @@ const simulatedIncidentsPerPlan = 12
 // when --max-time expires, the results so far are kept. The caller returns exitErr once all outputs
 // are written.
 func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *planOptions) (exitErr, err error) {
-	if p.NotSimulatedReason = p.ReasonCannotSimulate(); p.NotSimulatedReason != "" {
+	p.NotSimulatedReason = p.ReasonCannotSimulate()
+	if p.NotSimulatedReason != "" {
 		return silentExitError(exitInconclusive), nil
 	}
 	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePlan(ctx, spec, o.quiet) })

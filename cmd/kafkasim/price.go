@@ -19,7 +19,8 @@ func monthlyClusterPrice(spec *scenario.Spec) float64 {
 	}
 	c := &spec.Clusters[0]
 	q.Demand.SetZoneCountFromCluster(c)
-	if p := plan.ProviderCatalogue(providerOf(spec)).PriceCluster(&q.Demand, c, c.Brokers[0].Hardware.Disk); p != nil {
+	p := plan.ProviderCatalogue(providerOf(spec)).PriceCluster(&q.Demand, c, c.Brokers[0].Hardware.Disk)
+	if p != nil {
 		return p.Cost.Total()
 	}
 	return 0

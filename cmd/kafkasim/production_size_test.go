@@ -35,7 +35,8 @@ func BenchmarkFaultAndFeaturePairs(b *testing.B) {
 	var slowest string
 	for b.Loop() {
 		for name, text := range large.FaultAndFeaturePairs() {
-			if times = append(times, timeRunCommand(b, text)); times[len(times)-1] == slices.Max(times) {
+			times = append(times, timeRunCommand(b, text))
+			if times[len(times)-1] == slices.Max(times) {
 				slowest = name
 			}
 		}

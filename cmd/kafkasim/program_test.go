@@ -302,7 +302,8 @@ func TestStdoutOnFullDiskIsAnError(t *testing.T) {
 func TestHelpFitsANarrowTerminal(t *testing.T) {
 	names := []string{"kafkasim"}
 	for line := range strings.SplitSeq(executeCommand(nil, "help").stdout, "\n") {
-		if words := strings.Fields(line); strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && unicode.IsLetter(rune(words[0][0])) {
+		words := strings.Fields(line)
+		if strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && unicode.IsLetter(rune(words[0][0])) {
 			names = append(names, words[0])
 		}
 	}

@@ -131,7 +131,8 @@ func (p *progressDisplay) setRunProgress(done, total int) {
 func (p *progressDisplay) setIncidentProgress(description string, done, total int) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.state.sample = description; total > 0 {
+	p.state.sample = description
+	if total > 0 {
 		p.state.sample = fmt.Sprintf("%s, %d of %d", description, done, total)
 	}
 }
@@ -160,7 +161,8 @@ func (s *session) showLaterPhases(ctx context.Context, spec *scenario.Spec, quie
 // showSteps shows on a terminal the current step of a command whose amount of work is unknown, until stop is called.
 // The display is silent elsewhere.
 func (s *session) showSteps(ctx context.Context, command, firstStep string, quiet bool) (p *progressDisplay, stop func()) {
-	if p = s.newProgressDisplay(&scenario.Spec{Name: command}, quiet); p.style == plainProgress {
+	p = s.newProgressDisplay(&scenario.Spec{Name: command}, quiet)
+	if p.style == plainProgress {
 		p = silentProgress()
 	}
 	p.state.hasOnlySteps, p.state.phaseStartedAt = true, p.startedAt

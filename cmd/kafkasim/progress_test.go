@@ -30,7 +30,8 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 		var lines []string
 		for _, state := range states {
 			line := state.bar(now, columns)
-			if lines = append(lines, line); utf8.RuneCountInString(line) >= columns || strings.ContainsAny(line, "\x1b\n") {
+			lines = append(lines, line)
+			if utf8.RuneCountInString(line) >= columns || strings.ContainsAny(line, "\x1b\n") {
 				t.Errorf("%q is not one line within %d columns", line, columns)
 			}
 		}
@@ -48,7 +49,8 @@ func TestStatusLineIsErasedBeforeOtherOutput(t *testing.T) {
 	status.show("second")
 	status.close()
 	status.show("late")
-	if want := eraseLine + "first" + eraseLine + "warning\n" + eraseLine + "second" + eraseLine; terminal.String() != want {
+	want := eraseLine + "first" + eraseLine + "warning\n" + eraseLine + "second" + eraseLine
+	if terminal.String() != want {
 		t.Errorf("got %q, want %q", terminal.String(), want)
 	}
 }

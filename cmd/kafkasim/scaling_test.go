@@ -49,7 +49,8 @@ func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {
 		bestRatio := math.Inf(1)
 		for range 3 {
 			smallTime, largeTime := measureCPUTime(t, text(baseSize)), measureCPUTime(t, text(factor*baseSize))
-			if bestRatio = min(bestRatio, float64(largeTime)/float64(smallTime)); bestRatio < limit {
+			bestRatio = min(bestRatio, float64(largeTime)/float64(smallTime))
+			if bestRatio < limit {
 				break
 			}
 		}
@@ -102,7 +103,8 @@ func BenchmarkAuditLargeRepository(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if got := executeCommand(models.Simulate, "audit", ".", "--patch", "fixes.patch", "--quiet"); got.exitCode != exitObjectiveFailed {
+		got := executeCommand(models.Simulate, "audit", ".", "--patch", "fixes.patch", "--quiet")
+		if got.exitCode != exitObjectiveFailed {
 			b.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 		}
 	}

@@ -57,7 +57,8 @@ func TestServeGivesTheSameBytesAsRun(t *testing.T) {
 
 func TestServeRejectsBadArguments(t *testing.T) {
 	for _, argument := range []string{"--port=65536", "--max-time=0s", "no-such-scenario"} {
-		if code := run(t.Context(), []string{"serve", "--no-open", argument}, nil, io.Discard, io.Discard); code != exitUsage {
+		code := run(t.Context(), []string{"serve", "--no-open", argument}, nil, io.Discard, io.Discard)
+		if code != exitUsage {
 			t.Errorf("%s: exit code %d", argument, code)
 		}
 	}

@@ -56,7 +56,8 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	compared.Calibration = &provenance
 	compared.Environment = &verify.Environment{Image: v.options.kafkaImage}
 	for _, spec := range v.specs {
-		if release := image.DefaultKafkaVersion(spec.Clusters[0].Version); !slices.Contains(compared.Environment.KafkaVersions, release) {
+		release := image.DefaultKafkaVersion(spec.Clusters[0].Version)
+		if !slices.Contains(compared.Environment.KafkaVersions, release) {
 			compared.Environment.KafkaVersions = append(compared.Environment.KafkaVersions, release)
 		}
 	}

@@ -110,13 +110,15 @@ func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
 	}
 	golden.File(t, "testdata/verify-series.golden", got.stdout)
 	miss := filepath.Join(dir, "misses", "generated-5-03.yaml")
-	if text := mustReadFile(t, miss); !strings.Contains(text, "#   produce.stall was ") || !strings.Contains(text, "kafkasim verify "+result.ShellQuote(miss)) {
+	text := mustReadFile(t, miss)
+	if !strings.Contains(text, "#   produce.stall was ") || !strings.Contains(text, "kafkasim verify "+result.ShellQuote(miss)) {
 		t.Errorf("the file of a miss lacks its value or its command:\n%s", text)
 	}
 	p := fakeProgram()
 	p.simulate = fakeLeaderCrashSimulator(3)
 	var output bytes.Buffer
-	if code := p.run(t.Context(), []string{"verify", miss, "--measured", dir, "--hardware", "container"}, strings.NewReader(""), &output, &output); code != exitObjectiveFailed {
+	code := p.run(t.Context(), []string{"verify", miss, "--measured", dir, "--hardware", "container"}, strings.NewReader(""), &output, &output)
+	if code != exitObjectiveFailed {
 		t.Errorf("the file does not reproduce the miss; exit code %d:\n%s", code, &output)
 	}
 

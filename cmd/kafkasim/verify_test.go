@@ -312,7 +312,8 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 	}
 	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json", "-")
 	v := parseVerification(t, got.stdout)
-	if s := v.Scenarios[0]; s.HardwareProfileCount != 3 || s.SimulatedRuns != 102 || v.Calibration.HardwareProfileCount != 3 {
+	s := v.Scenarios[0]
+	if s.HardwareProfileCount != 3 || s.SimulatedRuns != 102 || v.Calibration.HardwareProfileCount != 3 {
 		t.Errorf("%d replications of %d draws", s.SimulatedRuns, s.HardwareProfileCount)
 	}
 	slices.Sort(seeds)
@@ -382,7 +383,8 @@ func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 	messages.Check(t, "stderr", stableText(lastLine(got.stderr)))
 	messages.Check(t, "stdout", firstParagraph(got.stdout))
 	messages.Check(t, "repetitions", linesMatching(got.stdout, `\b60 \pL.*\b2 \pL`))
-	if v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json"))); !v.Partial || !v.Scenarios[0].Partial {
+	v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json")))
+	if !v.Partial || !v.Scenarios[0].Partial {
 		t.Error("the JSON does not say that it is partial")
 	}
 }
@@ -409,7 +411,8 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 	p := fakeProgram()
 	n := 0
 	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
-		if n++; n == 2 {
+		n++
+		if n == 2 {
 			return nil, errors.New("a broker does not start")
 		}
 		return fakeKafkaMeasurement(ctx, spec, o)

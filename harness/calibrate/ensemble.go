@@ -100,7 +100,8 @@ func centerColumns(rows [][]float64) *mat.Dense {
 	for k := range rows[0] {
 		columnMax := math.Inf(-1)
 		for j := range rows {
-			if column[j] = rows[j][k]; column[j] > columnMax {
+			column[j] = rows[j][k]
+			if column[j] > columnMax {
 				columnMax = column[j]
 			}
 		}

@@ -90,7 +90,8 @@ func (s *hardwareProfileSearch) standardizedResidual(i int, simulated float64) f
 }
 
 func huberLoss(d float64) float64 {
-	if d = math.Abs(d); d > huberThreshold {
+	d = math.Abs(d)
+	if d > huberThreshold {
 		return float64(2*huberThreshold*d) - huberThreshold*huberThreshold
 	}
 	return d * d
@@ -143,7 +144,8 @@ func (s *hardwareProfileSearch) simulateCandidates(ctx context.Context, points [
 		workers.Go(func() {
 			for i := range next {
 				var sets []*result.Set
-				if sets, errs[i] = s.simulateScenarios(ctx, points[i], s.runsPerSimulation, s.seed); errs[i] == nil {
+				sets, errs[i] = s.simulateScenarios(ctx, points[i], s.runsPerSimulation, s.seed)
+				if errs[i] == nil {
 					found[i] = s.concatLogFitTargetValues(sets)
 				}
 			}
@@ -254,7 +256,8 @@ func (s *hardwareProfileSearch) estimateJacobian(ctx context.Context, x []float6
 	j := mat.NewDense(len(s.measuredLogValues), len(x), nil)
 	for i := range x {
 		for k := range s.measuredLogValues {
-			if slope := (predicted[2*i][k] - predicted[2*i+1][k]) / (2 * finiteDifferenceStep); !math.IsNaN(slope) && !math.IsNaN(s.measuredLogValues[k]) {
+			slope := (predicted[2*i][k] - predicted[2*i+1][k]) / (2 * finiteDifferenceStep)
+			if !math.IsNaN(slope) && !math.IsNaN(s.measuredLogValues[k]) {
 				j.Set(k, i, slope)
 			}
 		}

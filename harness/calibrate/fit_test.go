@@ -196,7 +196,8 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 			t.Errorf("%s: %+v", name, q)
 		}
 	}
-	if before := containerHardware(t); p.Hardware.CleanLoad != before.CleanLoad || p.Hardware.DiskWrite != before.DiskWrite || p.Hardware.Cores != 2 {
+	before := containerHardware(t)
+	if p.Hardware.CleanLoad != before.CleanLoad || p.Hardware.DiskWrite != before.DiskWrite || p.Hardware.Cores != 2 {
 		t.Errorf("a figure that nothing was fitted to was changed: %+v", p.Hardware)
 	}
 	if len(p.MetricComparisons) != 61 {
@@ -294,7 +295,8 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // SimulationCount excludes two simulations: the variance estimate and the final prediction.
 		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}
-	if off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1; !(math.Abs(off) <= 0.1) {
+	off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1
+	if !(math.Abs(off) <= 0.1) {
 		t.Errorf("cpu_per_request is %.0f %% off the mean of both", 100*off)
 	}
 	// The expected value pools the prior variance with the variance of the two runs, which add one
@@ -472,7 +474,8 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	}
 	// The GC interval distribution keeps the arithmetic mean of the readings, so that the GC
 	// frequency is correct.
-	if sd := lognormalSigma(h.GCEvery); !(math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) <= 1e-6) || h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
+	sd := lognormalSigma(h.GCEvery)
+	if !(math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) <= 1e-6) || h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
 		t.Errorf("gc_every %v, gc_pause %v", h.GCEvery, h.GCPause)
 	}
 	// The mean of the logarithms of 3, 4 and 5 has a standard error of 0.256/√3.

@@ -143,7 +143,8 @@ func (s *clusterFixture) checkKillAndStart() {
 		s.Errorf("a process that started again has used %+v, the one before it %+v", now, used)
 	}
 	text := s.nodeLog(n)
-	if formats, starts := strings.Count(text, "Formatting"), strings.Count(text, "Kafka Server started"); formats != 1 || starts != 2 {
+	formats, starts := strings.Count(text, "Formatting"), strings.Count(text, "Kafka Server started")
+	if formats != 1 || starts != 2 {
 		s.Errorf("formatted %d times in %d lives, want once in 2", formats, starts)
 	}
 }
@@ -292,7 +293,8 @@ func (s *clusterFixture) checkMetadataLog() {
 	for _, n := range s.cluster.Nodes() {
 		var got []byte
 		for deadline := time.Now().Add(10 * time.Second); len(got) < len(first); time.Sleep(pollInterval) {
-			if got, err = n.MetadataLog(s.Context()); err != nil || time.Now().After(deadline) {
+			got, err = n.MetadataLog(s.Context())
+			if err != nil || time.Now().After(deadline) {
 				s.Fatalf("the metadata log of %s: %d of %d bytes, %v", n, len(got), len(first), err)
 			}
 		}

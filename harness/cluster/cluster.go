@@ -98,7 +98,8 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if o.CountCrossZone {
 		lay.zoneListeners = newZoneListeners(lay.spec.AllRacks())
 	}
-	if releaseLine := lay.spec.Version.String(); o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
+	releaseLine := lay.spec.Version.String()
+	if o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
 		return nil, fmt.Errorf("the scenario uses Kafka %s, but the image %s has %s; use an image of the same minor version", releaseLine, o.Image.Name, o.Image.KafkaVersion)
 	}
 	if o.ProgressLog == nil {

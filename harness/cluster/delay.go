@@ -131,7 +131,8 @@ func (c *Cluster) acquireDelayQueues(matches map[*Node][]string) (queues []*dela
 func (c *Cluster) releaseDelayQueues(queues []*delayQueue) error {
 	var failures []error
 	for _, q := range queues {
-		if q.refCount--; q.refCount == 0 {
+		q.refCount--
+		if q.refCount == 0 {
 			delete(c.delayQueues, delayQueueKey{q.node, q.match})
 			failures = append(failures, q.close())
 		}

@@ -174,7 +174,8 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	// outbound packets stay in the kernel's queue, the median round trip would be 250 ms instead of
 	// 200 ms.
 	const maxMedian = 225 * time.Millisecond
-	if got := shortestOfAttempts(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] }); got > maxMedian {
+	got := shortestOfAttempts(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] })
+	if got > maxMedian {
 		t.Errorf("of 100 round trips under way together the median takes %v, want 200 ms", got)
 	}
 

@@ -100,7 +100,8 @@ func (q *delayQueue) open(ctx context.Context) (err error) {
 		return err
 	}
 	err = q.node.runInNetNamespace(func() (err error) {
-		if q.kernelQueue, err = nfqueue.Open(&config); err == nil && outbound {
+		q.kernelQueue, err = nfqueue.Open(&config)
+		if err == nil && outbound {
 			q.rawSocketFD, err = openRawSocket()
 		}
 		return err

@@ -82,7 +82,8 @@ func newLayout(spec *scenario.Cluster) (*clusterLayout, error) {
 // renumberNodes gives the brokers and the dedicated controllers their IDs among all clusters of a scenario.
 func (l *clusterLayout) renumberNodes(brokers, controllers []int) error {
 	for i, id := range slices.Concat(brokers, controllers) {
-		if l.nodes[i].id = id; l.nodes[i].isBroker && id > maxBrokers || id >= firstControllerID+maxControllers {
+		l.nodes[i].id = id
+		if l.nodes[i].isBroker && id > maxBrokers || id >= firstControllerID+maxControllers {
 			return fmt.Errorf("the clusters together have more than %d brokers or %d controllers, which is too many for one machine",
 				maxBrokers, maxControllers)
 		}

@@ -24,7 +24,8 @@ func retransmittedShare(t *testing.T, from, to net.Conn) (share float64, sent ui
 		t.Fatal(err)
 	}
 	var info *unix.TCPInfo
-	if controlErr := socket.Control(func(fd uintptr) { info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) }); controlErr != nil || err != nil {
+	controlErr := socket.Control(func(fd uintptr) { info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) })
+	if controlErr != nil || err != nil {
 		t.Fatal(controlErr, err)
 	}
 	return float64(info.Total_retrans) / float64(info.Data_segs_out), info.Data_segs_out

@@ -30,7 +30,8 @@ func TestPacketDelayIsUniformWithinJitter(t *testing.T) {
 		t.Errorf("without jitter %v, want 1 s", d)
 	}
 	other := packetDelay{time.Second, time.Millisecond, 0.5}
-	if got := other.plus(l); got != (packetDelay{1010 * time.Millisecond, 5 * time.Millisecond, 0.75}) || got.minus(l) != other {
+	got := other.plus(l)
+	if got != (packetDelay{1010 * time.Millisecond, 5 * time.Millisecond, 0.75}) || got.minus(l) != other {
 		t.Errorf("two lags are %v, and without one of them %v", got, got.minus(l))
 	}
 }
@@ -75,7 +76,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 		{one, 40, false},
 		{two, 50, false},
 	} {
-		if isFirst := schedule.add(delayedPacket{id: uint32(i), flow: p.flow, releaseAt: at(p.due)}); isFirst != p.isFirst {
+		isFirst := schedule.add(delayedPacket{id: uint32(i), flow: p.flow, releaseAt: at(p.due)})
+		if isFirst != p.isFirst {
 			t.Errorf("packet %d is the next: %v", i, isFirst)
 		}
 	}

@@ -67,7 +67,8 @@ func (c *Cluster) createNetwork(ctx context.Context, options ...network.NetworkC
 		if err == nil {
 			return created, subnet, nil
 		}
-		if lastErr = err; !engine.IsSubnetConflict(err) {
+		lastErr = err
+		if !engine.IsSubnetConflict(err) {
 			break
 		}
 	}

@@ -173,7 +173,8 @@ func (f *clusterFetcher) fetchLogSizes(ctx context.Context) error {
 			}
 		}
 	})
-	if slices.Sort(hidden); len(hidden) > 0 {
+	slices.Sort(hidden)
+	if len(hidden) > 0 {
 		f.recordUnavailable("the topics "+strings.Join(slices.Compact(hidden), ", "), kerr.TopicAuthorizationFailed)
 	}
 	for i := range f.cluster.Topics {

@@ -189,7 +189,8 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 		if v.Err != nil {
 			return f.unreachableBrokerError(ctx, v.NodeID, v.Err)
 		}
-		if guess := v.VersionGuess(); c.SoftwareVersion == "" {
+		guess := v.VersionGuess()
+		if c.SoftwareVersion == "" {
 			c.SoftwareVersion = guess
 		} else if c.SoftwareVersion != guess {
 			c.FetchProblems = append(c.FetchProblems, FetchProblem{

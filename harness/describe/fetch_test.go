@@ -229,7 +229,8 @@ func TestFetchReturnsCancellationError(t *testing.T) {
 	address, _ := startFakeCluster(t)
 	ctx, stop := context.WithCancel(t.Context())
 	time.AfterFunc(200*time.Millisecond, stop)
-	if _, err := Fetch(ctx, address, login.Login{}, time.Hour); !strings.Contains(fmt.Sprint(err), context.Canceled.Error()) {
+	_, err := Fetch(ctx, address, login.Login{}, time.Hour)
+	if !strings.Contains(fmt.Sprint(err), context.Canceled.Error()) {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -142,7 +142,8 @@ func librariesOf(g *Group) (names []string, oldest kafkaconfig.LibraryVersion) {
 		pattern, isUsed := regexp.MustCompile(known.pattern), false
 		for _, m := range g.Members {
 			parts := pattern.FindStringSubmatch(m.ClientID)
-			if isUsed = isUsed || parts != nil; len(parts) < 2 || len(names) > 0 {
+			isUsed = isUsed || parts != nil
+			if len(parts) < 2 || len(names) > 0 {
 				continue
 			}
 			if v, err := kafkaconfig.ParseLibraryVersion(parts[1]); err == nil && (oldest == kafkaconfig.LibraryVersion{} || v.IsBefore(oldest)) {

@@ -79,7 +79,8 @@ func TestFetchImportsShareGroups(t *testing.T) {
 	if err := (&clusterFetcher{admin: kadm.NewClient(client), cluster: c}).fetchShareGroups(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if text := checkOmissions(t, c, 0); !strings.Contains(text, "group: jobs\n    topics: [events]\n    members: 1\n    protocol: share") {
+	text := checkOmissions(t, c, 0)
+	if !strings.Contains(text, "group: jobs\n    topics: [events]\n    members: 1\n    protocol: share") {
 		t.Errorf("the share group is missing:\n%s", text)
 	}
 }
@@ -189,7 +190,8 @@ func TestClientIsInferredFromClientIDs(t *testing.T) {
 			g.Members = append(g.Members, Member{ClientID: id})
 		}
 		got := strings.Join(clientYAMLLines(&g), "\n")
-		if words := strings.Fields(regexp.MustCompile(`#.*`).ReplaceAllString(got, "")); strings.Join(words, " ") != "client: "+want {
+		words := strings.Fields(regexp.MustCompile(`#.*`).ReplaceAllString(got, ""))
+		if strings.Join(words, " ") != "client: "+want {
 			t.Errorf("%s: got %q, want the client %s", ids, got, want)
 		}
 		messages.Check(t, ids, got)

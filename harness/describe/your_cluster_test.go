@@ -118,7 +118,8 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 func (s *securedCluster) runKafkasim(arguments ...string) {
 	s.Helper()
 	out, err := exec.CommandContext(s.Context(), s.binaryPath, arguments...).CombinedOutput()
-	if s.Logf("%s", out); err != nil || strings.Contains(string(out), "hunter2") {
+	s.Logf("%s", out)
+	if err != nil || strings.Contains(string(out), "hunter2") {
 		s.Fatalf("kafkasim %s: %v", strings.Join(arguments, " "), err)
 	}
 }
@@ -175,7 +176,8 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 	for stable := 0; stable < 3; { // Wait until all three consumer groups are stable, which takes a few seconds.
 		time.Sleep(200 * time.Millisecond)
 		groups, err := admin.DescribeGroups(s.Context(), "billing", "shipping", "reports")
-		if stable = 0; err == nil {
+		stable = 0
+		if err == nil {
 			for _, g := range groups {
 				if g.State == "Stable" {
 					stable++
@@ -210,7 +212,8 @@ func TestRealYourCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if t.Logf("%s", text); strings.Contains(string(text), "hunter2") {
+	t.Logf("%s", text)
+	if strings.Contains(string(text), "hunter2") {
 		t.Error("it tells a password")
 	}
 	for _, want := range []string{ // Check that the generated scenario has the settings that the cluster was started with.
@@ -254,7 +257,8 @@ func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.O
 		if mismatches == "" {
 			return
 		}
-		if t.Log(mismatches); o.Seed == 3 { // Fail only after the third mismatch, because a busy host can delay the brokers.
+		t.Log(mismatches)
+		if o.Seed == 3 { // Fail only after the third mismatch, because a busy host can delay the brokers.
 			t.Fatal("three times the cluster did something else than its scenario")
 		}
 	}
@@ -282,7 +286,8 @@ func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *resul
 		}
 		summary := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.FormatInterval())
 		s.Log(summary)
-		if seen++; r.ValuesOutsideTolerance > 0 {
+		seen++
+		if r.ValuesOutsideTolerance > 0 {
 			mismatches += summary
 		}
 	}

@@ -47,7 +47,8 @@ func (e *Executor) applyToRunningClients(refs []ClientRef, action func(Process) 
 		if err != nil {
 			return nil, first, err
 		}
-		if affected = append(affected, p); len(affected) == 1 {
+		affected = append(affected, p)
+		if len(affected) == 1 {
 			first = at
 		}
 	}
@@ -124,7 +125,8 @@ func (e *Executor) stopPod(refs []ClientRef) (pod []Process, first time.Time, er
 		if err != nil {
 			return nil, first, err
 		}
-		if pod = append(pod, p); len(pod) == 1 {
+		pod = append(pod, p)
+		if len(pod) == 1 {
 			first = at
 		}
 	}

@@ -210,7 +210,8 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 		if err != nil {
 			return err
 		}
-		if e.setNodeState(node, nodeRunning); t.FaultIndex >= 0 {
+		e.setNodeState(node, nodeRunning)
+		if t.FaultIndex >= 0 {
 			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.HealedAt = at })
 		}
 		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err } // Wait for the broker to be fenced first, so that its old registration is not mistaken for the new one.

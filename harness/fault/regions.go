@@ -55,7 +55,8 @@ func unsupportedSwitchReason(spec *scenario.Spec, i int) string {
 		return "MirrorMaker 2 takes its intervals in whole seconds; round every"
 	}
 	for _, other := range spec.Failovers() {
-		if x := spec.Faults[other.Fault].Switch; x.Offsets == scenario.TranslatedOffsets && x.Offsets == f.Switch.Offsets && x.Every != f.Switch.Every {
+		x := spec.Faults[other.Fault].Switch
+		if x.Offsets == scenario.TranslatedOffsets && x.Offsets == f.Switch.Offsets && x.Every != f.Switch.Every {
 			return "MirrorMaker 2 translates the offsets of all groups at the same interval; give all switches the same every"
 		}
 	}

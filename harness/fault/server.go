@@ -70,7 +70,8 @@ func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, 
 	default:
 	}
 	e.setNodeState(node, nodeDown)
-	if at, err = e.testbed.Kill(ctx, node); err == nil && kind == scenario.DiskLoss {
+	at, err = e.testbed.Kill(ctx, node)
+	if err == nil && kind == scenario.DiskLoss {
 		err = e.testbed.DeleteData(ctx, node)
 	}
 	return at, err
@@ -125,7 +126,8 @@ func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario
 		e.recordFaultSkipped(i, skipReason)
 		return nil
 	}
-	if nodes = slices.DeleteFunc(nodes, e.isBrokerRemoved); e.operator != nil {
+	nodes = slices.DeleteFunc(nodes, e.isBrokerRemoved)
+	if e.operator != nil {
 		e.requestOperatorRollingRestart(i, f, nodes)
 		return nil
 	}
@@ -252,7 +254,8 @@ func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fau
 		return sides, skipReason, err
 	}
 	for s := range sides {
-		if sides[s], skipReason, err = e.resolveEndpoints(ctx, f, f.Between[s]); skipReason != "" || err != nil {
+		sides[s], skipReason, err = e.resolveEndpoints(ctx, f, f.Between[s])
+		if skipReason != "" || err != nil {
 			return sides, skipReason, err
 		}
 	}

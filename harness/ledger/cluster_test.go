@@ -35,7 +35,8 @@ func (s *syntheticRun) addFault(at, healed time.Duration, brokers ...int) {
 func (t analysisResultChecker) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
 	t.Helper()
 	o := t.metricByName(name)
-	if got := o.Denominator - o.Numerator; !(math.Abs(got-float64(unavailable)) <= 1) || o.Denominator != totalSeconds*float64(time.Second) {
+	got := o.Denominator - o.Numerator
+	if !(math.Abs(got-float64(unavailable)) <= 1) || o.Denominator != totalSeconds*float64(time.Second) {
 		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
 	}
 }
@@ -257,11 +258,13 @@ func TestConsumerLagMetrics(t *testing.T) {
 	if series.Name != "lag.records{group=g}" || series.Values[4] != 8 || series.Values[8] != 2 || series.Values[20] != 0 || !math.IsNaN(series.Values[23]) {
 		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
-	if generated := got.Series[0]; generated.Values[2] != 2 || generated.Values[3] != 14 || generated.Values[4] != 0 {
+	generated := got.Series[0]
+	if generated.Values[2] != 2 || generated.Values[3] != 14 || generated.Values[4] != 0 {
 		t.Errorf("series %s: %v", generated.Name, generated.Values)
 	}
 	// Six records are processed in the half second after 3 s, and two in the half second after 8 s.
-	if delivered := got.seriesValues("records.delivered"); delivered[7] != 12 || delivered[17] != 4 || delivered[8] != 0 {
+	delivered := got.seriesValues("records.delivered")
+	if delivered[7] != 12 || delivered[17] != 4 || delivered[8] != 0 {
 		t.Errorf("delivered over time: %v", delivered)
 	}
 }
@@ -368,7 +371,8 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	// A record is visible but unprocessed for 6 ms out of every 10 ms, so the mean lag is 0.6
 	// records during the load, which lasts 8 of the 11 s. Sampling every 39 ms gives 205 samples.
 	// The tolerance is 3 standard errors.
-	if got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11; !(math.Abs(got-want) <= tolerance) {
+	got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11
+	if !(math.Abs(got-want) <= tolerance) {
 		t.Errorf("the mean lag is %.3f records, want %.3f ± %.3f", got, want, tolerance)
 	}
 }

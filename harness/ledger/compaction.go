@@ -25,7 +25,8 @@ func (a *runAnalyzer) restoreCompactedRecords() {
 			for i := range records {
 				r := &records[i]
 				at := Partition{r.topicIndex, r.partition}
-				if last, found := lastOffsets[partitionKey{at, keys[p][instance][i]}]; found && r.status == sendAcked && r.offset < last {
+				last, found := lastOffsets[partitionKey{at, keys[p][instance][i]}]
+				if found && r.status == sendAcked && r.offset < last {
 					a.partitionLedgerOf(at).log.restore(r)
 				}
 			}

@@ -131,7 +131,8 @@ func (a *runAnalyzer) checkClockSamples() {
 	}
 	if n := len(a.runObservations.ClockSamples); n > 1 {
 		first, last := &a.runObservations.ClockSamples[0], &a.runObservations.ClockSamples[n-1]
-		if externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime); externalCores > maxCoresUsedByOtherProcesses {
+		externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime)
+		if externalCores > maxCoresUsedByOtherProcesses {
 			a.addDisturbance("other processes used %.2f cores", externalCores)
 		}
 	}

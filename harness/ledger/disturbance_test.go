@@ -175,7 +175,8 @@ func TestLateRestartIsADisturbance(t *testing.T) {
 		s := newBasicRun(t, "1", "[{at: 1 s, kind: broker_crash, target: broker 3, duration: 3 s}]")
 		at := runStartTime().Add(time.Second)
 		s.observations.Faults = []ledger.AppliedFault{{At: at, HealedAt: at.Add(outage), BrokerIDs: []int{3}}}
-		if warnings := s.analyzeWithIdleClients().TypedWarnings; (diag.Index(warnings, diag.MeasurementDisturbed) >= 0) != want {
+		warnings := s.analyzeWithIdleClients().TypedWarnings
+		if (diag.Index(warnings, diag.MeasurementDisturbed) >= 0) != want {
 			t.Errorf("an outage of %v instead of 3 s has the warnings %q", outage, warnings)
 		}
 	}

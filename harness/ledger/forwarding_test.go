@@ -96,7 +96,8 @@ func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 			got.checkRecordCounts(map[string]float64{
 				"generated": 2, "acked": 2, "delivered": 2, "duplicated.consumed": c.wantDuplicates, "duplicated.produced": c.wantDuplicates,
 			})
-			if d := got.metricByName("delivery.latency{group=g}").Distribution; d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {
+			d := got.metricByName("delivery.latency{group=g}").Distribution
+			if d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {
 				t.Errorf("the second record counts as processed after %v, want %v ms", time.Duration(d.Max()), c.wantLatencyMs)
 			}
 		})

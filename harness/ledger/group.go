@@ -152,7 +152,8 @@ func (a *runAnalyzer) addBrokerObservations(b *groupLedger) {
 		b.events = append(b.events, groupEvent{at: a.unixToScenarioTime(commits[i].AtUnixNanos), kind: eventJournalEntry, memberIndex: noOwner, entry: &commits[i]})
 	}
 	slices.SortStableFunc(b.events, func(x, y groupEvent) int { return compareTimes(x.at, y.at) })
-	if b.share = a.runObservations.ShareGroups[b.groupIndex]; b.share != nil {
+	b.share = a.runObservations.ShareGroups[b.groupIndex]
+	if b.share != nil {
 		a.readShareDeliveries(b)
 	}
 }

@@ -166,7 +166,8 @@ func (a *runAnalyzer) countProcessed(b *groupLedger, e *journal.Entry, at scenar
 		r.partition = e.Partition
 	}
 	read, sentAt := &b.consumptionByTopic[b.primaryTopic(int(e.TopicIndex))], r.scheduledAt // A copy is as old as its own send.
-	if r = a.originalOf(e.RecordID); a.hasRoutes(r) {
+	r = a.originalOf(e.RecordID)
+	if a.hasRoutes(r) {
 		a.lineage.addRead(r, b.groupIndex, position, at)
 		a.passCopiesInStandby(b, r)
 	}

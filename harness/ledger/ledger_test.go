@@ -172,7 +172,8 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	got.checkMetricValues(map[string]float64{"rebalances": 1, "rebalance.pause{group=g}": 5.006})
 	// The consumer group has two members for the first 41 samples and one member afterwards. Each
 	// sample has a weight of 50 ms, the sampling interval.
-	if d := got.metricByName("consumers.members{group=g}").Distribution; d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(millis(50)) {
+	d := got.metricByName("consumers.members{group=g}").Distribution
+	if d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(millis(50)) {
 		t.Errorf("members from %d to %d, weight %d", d.Min(), d.Max(), d.Count())
 	}
 }

@@ -109,7 +109,8 @@ func (a *runAnalyzer) addCopy(r, send *trackedRecord, at logPosition) {
 		return
 	}
 	v := a.lineage.addVisit(r, int(send.producerIndex)-len(a.spec.Producers))
-	if v.writeCount++; v.writeCount == 1 || send.enqueuedAt < v.firstSentAt {
+	v.writeCount++
+	if v.writeCount == 1 || send.enqueuedAt < v.firstSentAt {
 		v.firstSentAt = send.enqueuedAt
 	}
 }
@@ -130,7 +131,8 @@ func (l *lineage) addVisit(r *trackedRecord, group int) *groupVisit {
 
 func (l *lineage) addRead(r *trackedRecord, group int, position logPosition, at scenarioTime) {
 	v := l.addVisit(r, group)
-	if v.readCount++; v.readCount == 1 {
+	v.readCount++
+	if v.readCount == 1 {
 		v.firstReadAt = at
 	}
 	if !slices.Contains(v.positions, position) {
@@ -203,7 +205,8 @@ func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, can
 		case scenario.GroupStep:
 			hasReached, holds = a.stateInGroup(r, step.Index)
 		}
-		if canArrive = canArrive || holds; hasReached {
+		canArrive = canArrive || holds
+		if hasReached {
 			last = i
 		}
 	}

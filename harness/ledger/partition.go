@@ -262,7 +262,8 @@ func (a *runAnalyzer) countFencings() (n int64) {
 	linger := a.spec.Clusters[0].Config.QuorumAppendLinger
 	for i := range a.runObservations.MetadataHistory.Changes {
 		c := &a.runObservations.MetadataHistory.Changes[i]
-		if at := a.toScenarioTime(c.At); c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.runEnd {
+		at := a.toScenarioTime(c.At)
+		if c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.runEnd {
 			n++
 		}
 	}

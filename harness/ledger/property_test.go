@@ -72,7 +72,8 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 			t.Fatalf("seed %d, journals reversed:\n%s", seed, diff)
 		}
 		for i, o := range r.Observations {
-			if p := reversed.Observations[i]; o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator || !o.Distribution.Equal(p.Distribution) {
+			p := reversed.Observations[i]
+			if o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator || !o.Distribution.Equal(p.Distribution) {
 				t.Fatalf("seed %d, journals reversed: %+v, before %+v", seed, p, o)
 			}
 		}

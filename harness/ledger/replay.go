@@ -118,7 +118,8 @@ func (a *runAnalyzer) committedLag(b *groupLedger, partitionIndex int, now scena
 	if !b.isReading(partitionIndex, now) {
 		return 0
 	}
-	if s := a.lagSampleAt(b, partitionIndex, now); a.partitionLedgerOf(b.partitions[partitionIndex]).hasLeader(now) && s.highWatermark > s.committedOffset {
+	s := a.lagSampleAt(b, partitionIndex, now)
+	if a.partitionLedgerOf(b.partitions[partitionIndex]).hasLeader(now) && s.highWatermark > s.committedOffset {
 		return a.partitionLedgerOf(b.partitions[partitionIndex]).log.countRecords(s.committedOffset, s.highWatermark) -
 			b.partitionStates[partitionIndex].share.acknowledged.countFinished(s.committedOffset, s.highWatermark, s.at)
 	}

@@ -58,7 +58,8 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now scenarioTime) {
 	b := &a.groupLedgers[group]
 	for partitionIndex, p := range b.partitions {
-		if seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, b.primaryTopic(int(p.Topic)), int(p.Partition)); has {
+		seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, b.primaryTopic(int(p.Topic)), int(p.Partition))
+		if has {
 			tally.AddToSeries(&series[seriesIndex], point, a.committedLag(b, partitionIndex, now))
 		}
 	}

@@ -52,7 +52,8 @@ func (a *runAnalyzer) readServices() error {
 			steps = a.appendBusyThreadChanges(file, steps)
 		}
 		slices.SortStableFunc(steps, func(x, y busyThreadCountChange) int { return compareTimes(x.at, y.at) })
-		if b.threadChangesByService = append(b.threadChangesByService, steps); len(steps) > 0 {
+		b.threadChangesByService = append(b.threadChangesByService, steps)
+		if len(steps) > 0 {
 			b.idleSince = max(b.idleSince, steps[len(steps)-1].at)
 		}
 	}
@@ -87,7 +88,8 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 		}
 		b.idleSince = max(b.idleSince, at)
 	}
-	if sum.InFlight = sum.Total - sum.Answered - sum.Failed - sum.Dropped; sum.InFlight > 0 {
+	sum.InFlight = sum.Total - sum.Answered - sum.Failed - sum.Dropped
+	if sum.InFlight > 0 {
 		b.idleSince = a.runEnd
 	}
 	a.checkLoadGeneratorDelay("requests "+name, &late)

@@ -75,7 +75,8 @@ func (a *runAnalyzer) isDuringLoad(x, y *ResourceUsageSample) bool {
 // resourceUsageSamplesOfNode returns the usage samples of a node during the run, sorted by time.
 func (a *runAnalyzer) resourceUsageSamplesOfNode(node int) (list []ResourceUsageSample) {
 	for i := range a.runObservations.UsageSamples {
-		if at := a.toScenarioTime(a.runObservations.UsageSamples[i].At); a.runObservations.UsageSamples[i].NodeID == node && at >= 0 && at <= a.runEnd {
+		at := a.toScenarioTime(a.runObservations.UsageSamples[i].At)
+		if a.runObservations.UsageSamples[i].NodeID == node && at >= 0 && at <= a.runEnd {
 			list = append(list, a.runObservations.UsageSamples[i])
 		}
 	}

@@ -239,7 +239,8 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 				Kind: journal.OffsetCommitted, AtUnixNanos: at, TopicIndex: topic, Partition: p.Partition, Offset: p.Offset,
 				GroupGeneration: request.Generation,
 			}
-			if e.ErrorCode = journalErrorCode(err); err == nil {
+			e.ErrorCode = journalErrorCode(err)
+			if err == nil {
 				e.ErrorCode = commitErrorCode(response, i, t, p.Partition)
 			}
 			if e.ErrorCode != 0 {

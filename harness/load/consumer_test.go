@@ -119,7 +119,8 @@ func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 				t.Logf("%d records were processed again", duplicates)
 			}
 			for _, f := range []journal.File{f1, f2} {
-				if left := ownedPartitions(f); len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.ShutdownCompleted {
+				left := ownedPartitions(f)
+				if len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.ShutdownCompleted {
 					t.Errorf("member %d left with %v, its last entry is %v", f.Header.MemberNumber, left, f.Entries[len(f.Entries)-1])
 				}
 			}
@@ -144,7 +145,8 @@ func TestKIP848ConsumerGetsAssignmentAndCommits(t *testing.T) {
 	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
 	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "all is read", hasAtLeastEntries(60, journal.RecordProcessed))
-	if f := r.shutDown(); countEntries(f.Entries, journal.PartitionAssigned) != 6 || countEntries(f.Entries, journal.OffsetCommitted) != 6 {
+	f := r.shutDown()
+	if countEntries(f.Entries, journal.PartitionAssigned) != 6 || countEntries(f.Entries, journal.OffsetCommitted) != 6 {
 		t.Errorf("%d partitions were assigned and %d committed, want 6", countEntries(f.Entries, journal.PartitionAssigned), countEntries(f.Entries, journal.OffsetCommitted))
 	}
 }
@@ -284,7 +286,8 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 			m.slowdownFactorBits.Store(0x4008000000000000) // set the slowdown factor to 3.0, as float64 bits
 			began := nowNanos()
 			m.processRecords(t.Context(), began, makePolledRecords(10))
-			if config := m.group.Processing; time.Duration(nowNanos()-began)+maxOversleepCompensation < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
+			config := m.group.Processing
+			if time.Duration(nowNanos()-began)+maxOversleepCompensation < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
 				t.Errorf("slowed by 3, 10 records of %v took %v", config.Time, time.Duration(nowNanos()-began))
 			}
 		})

@@ -74,7 +74,8 @@ consumers:
 	if m := read(journal.RoleConsumer, 4); !m.WaitsForCommit || m.CommitMode != "before" {
 		t.Errorf("a group that processes at most once commits %q, and waits: %v", m.CommitMode, m.WaitsForCommit)
 	}
-	if c := read(journal.RoleConsumer, 3).Forwarding; c == nil || c.ProducerProperties["transactional.id"] != "billing-1" || c.OutputTopic != "copies" || c.TransactionInterval != 100*time.Millisecond {
+	c := read(journal.RoleConsumer, 3).Forwarding
+	if c == nil || c.ProducerProperties["transactional.id"] != "billing-1" || c.OutputTopic != "copies" || c.TransactionInterval != 100*time.Millisecond {
 		t.Errorf("a group that copies exactly once is told to do so by %+v", c)
 	}
 }

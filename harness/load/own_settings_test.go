@@ -34,7 +34,8 @@ consumers:
 		}
 		delete(plan.PropertiesPerClient[0], "bootstrap.servers")
 		delete(plan.PropertiesPerClient[0], "client.id")
-		if diff := cmp.Diff(c.want, plan.PropertiesPerClient[0]); diff != "" || plan.Release != c.release || plan.Assignor != c.assignor {
+		diff := cmp.Diff(c.want, plan.PropertiesPerClient[0])
+		if diff != "" || plan.Release != c.release || plan.Assignor != c.assignor {
 			t.Errorf("%s %s with the assignor %q, want %s and %q\n%s", plan.Library, plan.Release, plan.Assignor, c.release, c.assignor, diff)
 		}
 	}

@@ -123,7 +123,8 @@ func (t *healthAwareTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, ba
 			continue
 		}
 		t.stickyPartition = p
-		if drawn -= 1 / float64(records+1); drawn <= 0 {
+		drawn -= 1 / float64(records+1)
+		if drawn <= 0 {
 			break
 		}
 	}

@@ -80,7 +80,8 @@ func (p *ClientProcessConfig) Placement() (cluster, region int) {
 	switch p.Role {
 	case journal.RoleConsumer:
 		g := &p.Spec.Groups[p.Index]
-		if cluster, location = g.Cluster, g.Location; location == nil && g.Forward != nil {
+		cluster, location = g.Cluster, g.Location
+		if location == nil && g.Forward != nil {
 			return cluster, p.Spec.Topics[*g.Forward].Cluster
 		}
 	case journal.RoleProducer:

@@ -121,7 +121,8 @@ func (m *consumer) processRecords(ctx context.Context, polledAt int64, records [
 		// Always sleep for the last record, however short the wait, so that the processing rate
 		// stays accurate.
 		final := next == len(records) && len(running) == 0
-		if wake := nowNanos(); t.endNanos > wake && (final || t.endNanos-wake > int64(minProcessingSleep)) && !w.sleepUntil(t.endNanos, ctx.Done()) {
+		wake := nowNanos()
+		if t.endNanos > wake && (final || t.endNanos-wake > int64(minProcessingSleep)) && !w.sleepUntil(t.endNanos, ctx.Done()) {
 			return
 		}
 		m.journalProcessedRecord(t.polledRecord, t.endNanos)

@@ -151,7 +151,8 @@ func (in *producerInstance) generateRecords(startedAt int64, quit <-chan struct{
 		due := in.processConfig.unixNanosAt(o.dueAt)
 		if in.spec.Arrivals == scenario.SendAfterAck {
 			in.inFlightRecords.Wait()
-			if due = max(due, nowNanos()); due >= in.processConfig.unixNanosAt(in.processConfig.Spec.Duration) {
+			due = max(due, nowNanos())
+			if due >= in.processConfig.unixNanosAt(in.processConfig.Spec.Duration) {
 				return
 			}
 		}

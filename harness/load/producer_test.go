@@ -149,7 +149,8 @@ func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.RecordSent:
-			if want := e.AtUnixNanos - e.ScheduledAtUnixNanos - blocked.blockedNanosSince(e.ScheduledAtUnixNanos); e.LoadGeneratorDelayNanos != want {
+			want := e.AtUnixNanos - e.ScheduledAtUnixNanos - blocked.blockedNanosSince(e.ScheduledAtUnixNanos)
+			if e.LoadGeneratorDelayNanos != want {
 				t.Errorf("%+v: the generator is to blame for %d", e, want)
 			}
 			if e.AtUnixNanos-e.ScheduledAtUnixNanos-e.LoadGeneratorDelayNanos > int64(100*time.Millisecond) {
@@ -225,7 +226,8 @@ func TestShutdownFailsBufferedAndCountsUnsentRecords(t *testing.T) {
 		}
 	}
 	last := f.Entries[len(f.Entries)-1]
-	if sent, failed := countEntries(f.Entries, journal.RecordSent), countEntries(f.Entries, journal.RecordFailed); sent != 21 || failed != sent {
+	sent, failed := countEntries(f.Entries, journal.RecordSent), countEntries(f.Entries, journal.RecordFailed)
+	if sent != 21 || failed != sent {
 		t.Errorf("%d records were handed over and %d of them failed, want 21", sent, failed)
 	}
 	if last.Kind != journal.ShutdownCompleted || last.RecordID.SequenceNumber != 21 || int(last.Count) != len(want)-21 {

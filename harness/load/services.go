@@ -44,7 +44,8 @@ func (r *clientRunner) runService(ctx context.Context) error {
 		return fmt.Errorf("load: instance %d of %s: %w", p.Member, s.Name, err)
 	}
 	go r.warmUpAndSignalReady(ctx, producers)
-	if <-r.quitChannel(ctx); ctx.Err() == nil {
+	<-r.quitChannel(ctx)
+	if ctx.Err() == nil {
 		r.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
 		flushAllProducers(ctx, producers)
 	}

@@ -60,7 +60,8 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.SequenceNumber)
 		}
 	}
-	if calls := countEntries(store.shutDown().Entries, journal.ThreadReleased); len(answered) != 20 || len(causes) != 20 || calls != 20 {
+	calls := countEntries(store.shutDown().Entries, journal.ThreadReleased)
+	if len(answered) != 20 || len(causes) != 20 || calls != 20 {
 		t.Errorf("of 20 requests %d were answered, %d published and %d stored", len(answered), len(causes), calls)
 	}
 }

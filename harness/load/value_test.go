@@ -29,7 +29,8 @@ func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 			t.Error("somebody else's value was read")
 		}
 	}
-	if a, b := EncodeRecordValue(journal.RecordID{SequenceNumber: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{SequenceNumber: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
+	a, b := EncodeRecordValue(journal.RecordID{SequenceNumber: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{SequenceNumber: 2}, 0, 100, 1)
+	if bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
 }

@@ -42,7 +42,8 @@ func parseAWSProfile(text, profile string) (keys awsCredentials) {
 			continue
 		}
 		name, value, _ := strings.Cut(line, "=")
-		if value = strings.TrimSpace(value); !inProfile {
+		value = strings.TrimSpace(value)
+		if !inProfile {
 			continue
 		}
 		switch strings.ToLower(strings.TrimSpace(name)) {

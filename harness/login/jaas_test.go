@@ -26,7 +26,8 @@ func TestParseLoginModuleMatchesKafka(t *testing.T) {
 		{`;`, ``},
 	} {
 		m, err := parseLoginModule(c.text)
-		if got := fmt.Sprint(m.class, " ", m.options); c.want == "" && err == nil || c.want != "" && (err != nil || got != c.want) {
+		got := fmt.Sprint(m.class, " ", m.options)
+		if c.want == "" && err == nil || c.want != "" && (err != nil || got != c.want) {
 			t.Errorf("%s: %s, %v; want %s", c.text, got, err, c.want)
 		}
 		if err != nil && (strings.Contains(err.Error(), "open") || strings.Contains(err.Error(), "two") || strings.Contains(err.Error(), "ends/")) {

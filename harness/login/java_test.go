@@ -78,7 +78,8 @@ func TestObsoleteTLSVersionsAreSkipped(t *testing.T) {
 	} {
 		f, config := &propertiesFile{valueBySetting: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
 		f.setTLSVersions(config)
-		if got := []uint16{config.MinVersion, config.MaxVersion}; want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {
+		got := []uint16{config.MinVersion, config.MaxVersion}
+		if want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {
 			t.Errorf("%s: versions %x and problems %v, want %x", protocols, got, f.problems, want)
 		}
 	}

@@ -340,10 +340,12 @@ func TestOAuthTokenSources(t *testing.T) {
 	if requestCount != 1 {
 		t.Errorf("the endpoint was asked %d times for one token", requestCount)
 	}
-	if _, err = firstSASLMessage(t, module+`clientId=other clientSecret="`+testSecret+`";`, at); err == nil || !strings.Contains(err.Error(), "invalid_client") || strings.Contains(err.Error(), testSecret) {
+	_, err = firstSASLMessage(t, module+`clientId=other clientSecret="`+testSecret+`";`, at)
+	if err == nil || !strings.Contains(err.Error(), "invalid_client") || strings.Contains(err.Error(), testSecret) {
 		t.Errorf("with the wrong credentials: %v", err)
 	}
-	if message, err = firstSASLMessage(t, module+`unsecuredLoginStringClaim_sub="alice";`); err != nil || !strings.Contains(message, "Bearer eyJhbGciOiJub25lIn0.") {
+	message, err = firstSASLMessage(t, module+`unsecuredLoginStringClaim_sub="alice";`)
+	if err != nil || !strings.Contains(message, "Bearer eyJhbGciOiJub25lIn0.") {
 		t.Errorf("from claims: %q, %v", message, err)
 	}
 }

@@ -30,7 +30,8 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // Disable Go's certificate check, because certVerifier checks certificates by Java's rules instead.
 	inline := strings.TrimSpace(f.valueBySetting["ssl.keystore.certificate.chain"] + "\n" + f.valueBySetting["ssl.keystore.key"])
 	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.valueBySetting["ssl.key.password"])); given {
-		if config.Certificates = keystore.keyPairs; len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
+		config.Certificates = keystore.keyPairs
+		if len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
 			f.addProblem("ssl.keystore.type", "has no private key with a certificate chain")
 		}
 	}

@@ -120,7 +120,8 @@ func (a *admin) waitForFullISR(ctx context.Context, timeout time.Duration) error
 	for {
 		details, err := a.kadm.ListTopics(ctx, a.topicNames()...)
 		if err == nil {
-			if last = a.checkFullISR(details); last == nil {
+			last = a.checkFullISR(details)
+			if last == nil {
 				return nil
 			}
 		} else if ctx.Err() == nil {

@@ -58,7 +58,8 @@ func TestRealLibrdkafkaAndShareGroup(t *testing.T) {
 	}
 	// Without the commits from the offsets topic, this lag would grow to all of the topic's records.
 	lag, _ := set.Metric("lag.committed{group=readers}")
-	if peak, all := lag.PerRunValues("max")[0], singleMetricValue(t, set, "records.generated{topic=events}"); peak > 0.9*all {
+	peak, all := lag.PerRunValues("max")[0], singleMetricValue(t, set, "records.generated{topic=events}")
+	if peak > 0.9*all {
 		t.Errorf("the committed lag reached %v of %v records", peak, all)
 	}
 }
@@ -102,7 +103,8 @@ func TestOnlyCommitsAreDecodedFromOffsetsTopic(t *testing.T) {
 	}
 	value := (&kmsg.OffsetCommitValue{Version: 3, Offset: 42}).AppendTo(nil)
 	group, commit := a.decodeOffsetCommit(&kgo.Record{Key: key(1, "events"), Value: value, Timestamp: time.Unix(0, 7)})
-	if want := (journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: 7, TopicIndex: 1, Partition: 1, Offset: 42}); group != "readers-1" || commit != want {
+	want := (journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: 7, TopicIndex: 1, Partition: 1, Offset: 42})
+	if group != "readers-1" || commit != want {
 		t.Errorf("group %q committed %+v, want %+v", group, commit, want)
 	}
 	for name, record := range map[string]*kgo.Record{

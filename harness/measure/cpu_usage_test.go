@@ -55,7 +55,8 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	for i := range r.observations.ClockSamples {
 		r.observations.ClockSamples[i].TotalCPUTime = 0
 	}
-	if r.recordOverheadCPU(); len(r.hostMeasurements.OverheadCoresUsed) != 1 {
+	r.recordOverheadCPU()
+	if len(r.hostMeasurements.OverheadCoresUsed) != 1 {
 		t.Errorf("%v processors of a machine that does not say", r.hostMeasurements.OverheadCoresUsed)
 	}
 }

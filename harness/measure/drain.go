@@ -76,7 +76,8 @@ func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
 		t.inFlightCount++
 	case journal.RecordAcked, journal.RecordFailed, journal.RequestCompleted, journal.ThreadReleased:
 		t.inFlightCount--
-		if at := (ledger.Partition{Topic: e.TopicIndex, Partition: e.Partition}); e.Kind == journal.RecordAcked {
+		at := (ledger.Partition{Topic: e.TopicIndex, Partition: e.Partition})
+		if e.Kind == journal.RecordAcked {
 			p.ackedEndOffsets[at] = max(p.ackedEndOffsets[at], e.Offset+1)
 		}
 	case journal.RecordProcessed:
@@ -129,7 +130,8 @@ func (r *repetition) isDrained(ctx context.Context, faults injectedFaults) (bool
 		if !c.Running() {
 			continue
 		}
-		if journals := c.allJournalPaths(); r.progressTracker.journalsByPath[journals[len(journals)-1]].inFlightCount > 0 {
+		journals := c.allJournalPaths()
+		if r.progressTracker.journalsByPath[journals[len(journals)-1]].inFlightCount > 0 {
 			return false, nil
 		}
 	}
@@ -212,7 +214,8 @@ func (r *repetition) isFullyReplicated(ctx context.Context, a *admin) bool {
 	}
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
-			if hw, _ := r.monitor.latestWatermark(ledger.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
+			hw, _ := r.monitor.latestWatermark(ledger.Partition{Topic: names[t.Topic], Partition: p.Partition})
+			if p.ErrorCode != 0 || p.Offset > hw {
 				return false
 			}
 		}

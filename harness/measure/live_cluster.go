@@ -41,7 +41,8 @@ func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveClu
 	}
 	err := forEachRegion(regions, func(x *region) error { return x.open(ctx, o) })
 	l := newLiveCluster(regions)
-	if l.isOwnedByCaller = o.Cluster != nil; err == nil && l.isOwnedByCaller {
+	l.isOwnedByCaller = o.Cluster != nil
+	if err == nil && l.isOwnedByCaller {
 		err = l.reset(ctx)
 	}
 	if err != nil {
@@ -145,7 +146,8 @@ func (x *region) reset(ctx context.Context) error {
 func (a *admin) deleteGroup(ctx context.Context, name string) error {
 	for a.canHostGroups() {
 		response, err := a.kadm.DeleteGroup(ctx, name)
-		if err = errors.Join(err, response.Err); err == nil || errors.Is(err, kerr.GroupIDNotFound) {
+		err = errors.Join(err, response.Err)
+		if err == nil || errors.Is(err, kerr.GroupIDNotFound) {
 			return nil
 		}
 		if !fault.SleepUntil(ctx, time.Now().Add(pollInterval)) {

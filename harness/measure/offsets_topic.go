@@ -51,7 +51,8 @@ func (a *admin) readUnjournaledCommits(ctx context.Context, seeds []string, comm
 			groupID, commit = decodeGeneration(record)
 			commit.TopicIndex = uint16(a.topicIndexes()[0]) // It identifies the cluster.
 		}
-		if g, wanted := groups[groupID]; wanted && (commit.Kind == journal.OffsetCommitted || !journalsGenerations[g]) {
+		g, wanted := groups[groupID]
+		if wanted && (commit.Kind == journal.OffsetCommitted || !journalsGenerations[g]) {
 			commits[g] = append(commits[g], commit)
 		}
 	})

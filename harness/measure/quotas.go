@@ -23,7 +23,8 @@ func quotasOf(spec *scenario.Spec) (all []scenario.Quota) {
 		add(&spec.Producers[i].Config.Quota)
 	}
 	for i := range spec.Groups {
-		if add(&spec.Groups[i].Config.Quota); spec.Groups[i].Writer != nil {
+		add(&spec.Groups[i].Config.Quota)
+		if spec.Groups[i].Writer != nil {
 			add(&spec.Groups[i].Writer.Config.Quota)
 		}
 	}

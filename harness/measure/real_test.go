@@ -265,7 +265,8 @@ func TestRealPacketLossLeavesNoGapInTheSamples(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, w := range set.Warnings {
-		if t.Log(w.Text); strings.Contains(w.Detail, "high watermark") {
+		t.Log(w.Text)
+		if strings.Contains(w.Detail, "high watermark") {
 			t.Error("the injected fault counts as a disturbance")
 		}
 	}

@@ -85,7 +85,8 @@ func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, lea
 	rates := []kadm.AlterConfig{{Name: "leader.replication.throttled.rate", Value: bytes}, {Name: "follower.replication.throttled.rate", Value: bytes}}
 	serving, _, err := a.DescribePartitions(ctx)
 	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) } // Brokers that are down are skipped, because their config cannot be altered.
-	if brokers = slices.DeleteFunc(slices.Compact(brokers), isDown); len(brokers) > 0 {
+	brokers = slices.DeleteFunc(slices.Compact(brokers), isDown)
+	if len(brokers) > 0 {
 		err = errors.Join(err, alterConfigsError(a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)))
 	}
 	if err = errors.Join(err, alterLists(ctx, kadm.AppendConfig)); err != nil {
@@ -152,11 +153,13 @@ func (r *repetition) operationTimings(tasks []fault.AdminTask) (o tally.ClusterO
 	for _, t := range tasks {
 		task, list := tally.NewBrokerReplacementTask(since(t.Start)), &o.Reassignments
 		if t.FaultIndex >= 0 {
-			if task = tally.NewTaskForFault(&r.spec.Faults[t.FaultIndex]); r.spec.Faults[t.FaultIndex].Move == nil {
+			task = tally.NewTaskForFault(&r.spec.Faults[t.FaultIndex])
+			if r.spec.Faults[t.FaultIndex].Move == nil {
 				list = &o.RollingRestarts
 			}
 		}
-		if task.StartedAt = since(t.Start); !t.End.IsZero() {
+		task.StartedAt = since(t.Start)
+		if !t.End.IsZero() {
 			task.FinishedAt = since(t.End)
 		}
 		*list = append(*list, task)

@@ -87,7 +87,8 @@ func unsupportedLocationReasons(spec *scenario.Spec) (reasons []string) {
 			reasons = append(reasons, "producer "+p.Name+" cannot switch clusters, because no client library does that itself; remove standby")
 		}
 		if spec.PublishesRemotely(p) {
-			if remoteProcesses++; p.Client == scenario.FranzGo {
+			remoteProcesses++
+			if p.Client == scenario.FranzGo {
 				reasons = append(reasons, "producer "+p.Name+needsContainer)
 			}
 		}

@@ -89,7 +89,8 @@ func TestOnlySourceTasksStoreMirrorPositions(t *testing.T) {
 	got, ok := decodeMirrorPosition(&kgo.Record{
 		Key: []byte(`["MirrorSourceConnector",{"cluster":"east","partition":1,"topic":"payments"}]`), Value: []byte(`{"offset":41}`), Timestamp: time.Unix(3, 0),
 	})
-	if want := (journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: 3e9, Partition: 1, Offset: 42}); !ok || got != want {
+	want := (journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: 3e9, Partition: 1, Offset: 42})
+	if !ok || got != want {
 		t.Errorf("got %+v, %v; want %+v", got, ok, want)
 	}
 	if got, ok := decodeMirrorPosition(&kgo.Record{
@@ -107,7 +108,8 @@ func TestRealFailover(t *testing.T) {
 		t.Fatal(err)
 	}
 	repeated, delivered := singleMetricValue(t, set, "records.duplicated.consumed{group=ledger}"), singleMetricValue(t, set, "records.delivered")
-	if skipped := singleMetricValue(t, set, "records.lost.skipped"); skipped != 0 || repeated == 0 || repeated > 0.75*delivered {
+	skipped := singleMetricValue(t, set, "records.lost.skipped")
+	if skipped != 0 || repeated == 0 || repeated > 0.75*delivered {
 		t.Errorf("of %v records, %v were skipped and %v repeated; translated offsets repeat only the latest", delivered, skipped, repeated)
 	}
 	if rto := singleMetricValue(t, set, "rto.consumers"); rto < 4 {

@@ -297,7 +297,8 @@ func (r *repetition) runLoad(ctx context.Context) error {
 	var scalerErr error
 	r.scalingDecisions, scalerErr = waitForScalers()
 	w.shutdown()
-	if err = errors.Join(err, faultErr, scalerErr); err != nil || !waited {
+	err = errors.Join(err, faultErr, scalerErr)
+	if err != nil || !waited {
 		return errors.Join(err, ctx.Err())
 	}
 	for _, f := range faults.InjectionOutcomes() {
@@ -320,7 +321,8 @@ const minRequestsForCPUEstimate = 500
 // its journal has no usable usage entry.
 func cpuPerRequest(file *journal.File) []time.Duration {
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.ResourceUsage && e.Offset > 0 && e.Count >= minRequestsForCPUEstimate {
+		e := &file.Entries[i]
+		if e.Kind == journal.ResourceUsage && e.Offset > 0 && e.Count >= minRequestsForCPUEstimate {
 			return []time.Duration{time.Duration(e.Offset / int64(e.Count))}
 		}
 	}
@@ -394,7 +396,8 @@ func (r *repetition) recordClosedLoopArrivalTimes(file *journal.File) {
 		return
 	}
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.RecordSent && !r.spec.Producers[e.RecordID.ProducerIndex].Arrivals.IsOpenLoop() {
+		e := &file.Entries[i]
+		if e.Kind == journal.RecordSent && !r.spec.Producers[e.RecordID.ProducerIndex].Arrivals.IsOpenLoop() {
 			at := &r.observations.RecordScheduledTimes[e.RecordID.ProducerIndex][e.RecordID.InstanceIndex]
 			*at = append(*at, time.Duration(e.ScheduledAtUnixNanos-r.observations.ScenarioStart.UnixNano()))
 		}

@@ -50,7 +50,8 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 func (c *client) SetServiceFault(t service.Degradation) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.processConfig.Trouble = t; c.stopped {
+	c.processConfig.Trouble = t
+	if c.stopped {
 		return nil
 	}
 	return c.process.SetServiceFault(t)

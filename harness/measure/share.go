@@ -118,7 +118,8 @@ func (r *repetition) shareStartOffsets(ctx context.Context, group int) (map[ledg
 	groups[id].Offsets.Each(func(o kadm.ShareOffset) {
 		if t := r.testbed.topicIndex(o.Topic); t >= 0 && o.Err == nil {
 			at := ledger.Partition{Topic: uint16(t), Partition: o.Partition}
-			if offsets[at] = o.StartOffset; o.Lag == 0 {
+			offsets[at] = o.StartOffset
+			if o.Lag == 0 {
 				offsets[at] = max(o.StartOffset, watermarks[at])
 			}
 		}

@@ -92,7 +92,8 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 	if b[batchMagicOffset] != 2 {
 		return 0, fmt.Errorf("record format %d, not 2", b[batchMagicOffset])
 	}
-	if crc := crc32.Checksum(b[attributesOffset:], crc32.MakeTable(crc32.Castagnoli)); crc != order.Uint32(b[crcOffset:]) {
+	crc := crc32.Checksum(b[attributesOffset:], crc32.MakeTable(crc32.Castagnoli))
+	if crc != order.Uint32(b[crcOffset:]) {
 		return 0, errors.New("its checksum is wrong")
 	}
 	attributes := order.Uint16(b[attributesOffset:])

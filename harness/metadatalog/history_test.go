@@ -198,7 +198,8 @@ func TestDecodeOlderRecordVersions(t *testing.T) {
 	l.appendRecords(0, topicRecord("old", topicID(2)),
 		newMetadataRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(newTaggedField(0, int8Field(1))))
 	old := mustDecode(t, l.data)
-	if s, _ := old.PartitionAt(testTimeAtMillis(0), "old", 0); s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.IsLeaderRecovering {
+	s, _ := old.PartitionAt(testTimeAtMillis(0), "old", 0)
+	if s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.IsLeaderRecovering {
 		t.Errorf("%+v", s)
 	}
 }

@@ -89,7 +89,8 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 		return nil, fmt.Errorf("Prometheus at %s: %s", p.baseURL.Host, p.sanitizeServerText(err.Error()))
 	}
 	for _, w := range warnings {
-		if w = p.sanitizeServerText(w); !slices.Contains(p.warnings, w) {
+		w = p.sanitizeServerText(w)
+		if !slices.Contains(p.warnings, w) {
 			p.warnings = append(p.warnings, w)
 		}
 	}

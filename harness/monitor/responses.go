@@ -74,7 +74,8 @@ func (p *Prometheus) sanitizeServerText(text string) string {
 			text = strings.ReplaceAll(text, secret, "[redacted]")
 		}
 	}
-	if text = strings.Join(strings.Fields(text), " "); len(text) > maxLength {
+	text = strings.Join(strings.Fields(text), " ")
+	if len(text) > maxLength {
 		return strings.ToValidUTF8(text[:maxLength], "") + "..."
 	}
 	return text

@@ -99,7 +99,8 @@ func TestMostCompleteMetricIsChosenAndGapsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := history.RecordRateByTopic["orders"]; valueAt(got, 0) != 100 || !math.IsNaN(got[historyIntervalCount]) || len(history.Warnings) > 0 {
+	got := history.RecordRateByTopic["orders"]
+	if valueAt(got, 0) != 100 || !math.IsNaN(got[historyIntervalCount]) || len(history.Warnings) > 0 {
 		t.Errorf("without the last sample: %v, warnings %q", got, history.Warnings)
 	}
 	history, err = fetchFromMock(t, "", "", mockHandler(recent))
@@ -128,7 +129,8 @@ func TestWarningsAreReportedOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text := strings.Join(history.Warnings, "\n"); len(history.Warnings) != count || strings.Contains(text, "hunter2") {
+		text := strings.Join(history.Warnings, "\n")
+		if len(history.Warnings) != count || strings.Contains(text, "hunter2") {
 			t.Errorf("%s: got %q, want %d warnings without the token", fields, history.Warnings, count)
 		} else if count > 0 {
 			messages.Check(t, fields, text)

@@ -51,7 +51,8 @@ func verdicts(t *testing.T, spec *scenario.Spec, model string) string {
 	}
 	var words []string
 	for _, o := range objectives.Evaluate(set, spec) {
-		if words = append(words, o.Verdict.String()); o.Verdict == result.Pass && o.Caveat != "" {
+		words = append(words, o.Verdict.String())
+		if o.Verdict == result.Pass && o.Caveat != "" {
 			words[len(words)-1] += "*"
 		}
 	}

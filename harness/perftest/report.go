@@ -38,7 +38,8 @@ func (c *Calibration) Describe() string {
 	if exceeds(c.Measured.Latency.P999, c.After.P999) {
 		out.WriteString("\nThe profile underestimates latencies above the p99.\n")
 	}
-	if share := float64(c.Measured.Rate) * float64(c.test.Producers[0].RecordSize.Mean) / c.scenarioLoad; share < 0.5 {
+	share := float64(c.Measured.Rate) * float64(c.test.Producers[0].RecordSize.Mean) / c.scenarioLoad
+	if share < 0.5 {
 		fmt.Fprintf(&out, "\nWarning: the test sent only %.2g %% of the scenario's peak load. Unless the cluster\n"+
 			"carried the rest during the test, its tail at full load may be much longer.\n", 100*share)
 	}

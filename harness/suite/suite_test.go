@@ -51,7 +51,8 @@ func featuresOf(spec *scenario.Spec) []string {
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		if names = append(names, f.Kind.String()); f.Target.Kind == scenario.TargetClients {
+		names = append(names, f.Kind.String())
+		if f.Target.Kind == scenario.TargetClients {
 			names = append(names, f.Kind.String()+" of clients")
 		}
 	}
@@ -83,7 +84,8 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 		want = append(want, "producer "+library.Name(), "consumer "+library.Name())
 	}
 	for _, kind := range scenario.AllFaultKinds() {
-		if traits := kind.Traits(); traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting { // Routing needs two clusters.
+		traits := kind.Traits()
+		if traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting { // Routing needs two clusters.
 			want = append(want, traits.Name)
 		}
 	}

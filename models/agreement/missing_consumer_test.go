@@ -31,7 +31,8 @@ faults: [{at: 30 s, kind: consumer_crash, target: members of g`
 		{"successor", ", duration: 20 s", 48, 55},
 	} {
 		for _, model := range []string{"batch", "flow"} {
-			if got := simulateOutbox(t, model, text+c.duration+"}]").MaxOrZero("lag.time"); !(c.low <= got && got <= c.high) {
+			got := simulateOutbox(t, model, text+c.duration+"}]").MaxOrZero("lag.time")
+			if !(c.low <= got && got <= c.high) {
 				t.Errorf("%s, %s model: the longest lag is %g s, want %g to %g s", c.name, model, got, c.low, c.high)
 			}
 		}

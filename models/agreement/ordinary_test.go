@@ -53,7 +53,8 @@ func checkAgreement(t *testing.T, all []namedScenario, compare func(*testing.T, 
 				t.Logf("%s\nin this scenario:\n%s", strings.Join(differences, "\n"), x.YAML)
 				x.save(t)
 			}
-			if compared++; len(differences) > 0 {
+			compared++
+			if len(differences) > 0 {
 				differing++
 			}
 		})
@@ -113,7 +114,8 @@ func newStudy(t *testing.T, x ordinary.Scenario) *study {
 	s := &study{Scenario: x, t: t, cache: new(models.Cache)}
 	s.flow = s.simulate("flow", confirmingRuns, nil)
 	s.batch = s.simulate("batch", screeningRuns, func(done *result.Set) int {
-		if s.batch = done; len(s.headlineDifferences()) > 0 {
+		s.batch = done
+		if len(s.headlineDifferences()) > 0 {
 			return min(2*done.Replications, confirmingRuns)
 		}
 		return done.Replications

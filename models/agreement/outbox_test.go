@@ -48,7 +48,8 @@ func checkLongestLatency(t *testing.T, set *result.Set, low, high float64, reaso
 	if got := set.MaxOrZero("produce.latency"); !(low <= got && got <= high) {
 		t.Errorf("the longest latency is %g s, want %g to %g s", got, low, high)
 	}
-	if w := set.MeasuredWait("produce.latency{producer=p}", wait.Max); reason != "" && (w == nil || !(w.Parts.Of(reason) > 0.75*w.Seconds)) {
+	w := set.MeasuredWait("produce.latency{producer=p}", wait.Max)
+	if reason != "" && (w == nil || !(w.Parts.Of(reason) > 0.75*w.Seconds)) {
 		t.Errorf("the longest wait is %+v, want mostly %s", w, reason)
 	}
 }
@@ -136,7 +137,8 @@ consumers:
 faults: [{at: 1 min, kind: machine_loss, target: cluster east}]
 `)
 			// A mirror that keeps up is less than a second behind.
-			if missing, delivered := set.MeanOrZero("rpo.records"), set.MeanOrZero("records.delivered"); !(missing < 100 && delivered > 11_900) {
+			missing, delivered := set.MeanOrZero("rpo.records"), set.MeanOrZero("records.delivered")
+			if !(missing < 100 && delivered > 11_900) {
 				t.Errorf("the standby lacks %g records and %g are delivered, want less than 100 and nearly 12,000", missing, delivered)
 			}
 			checkLongestLatency(t, set, 27, 32, "")

@@ -163,7 +163,8 @@ func (s *pipelineStudy) differences(approximations []result.Approximation) (foun
 func unconservedRuns(model string, runs []result.Replication) (messages []string) {
 	outcomes := append(result.LostRecordMetricNames(), "records.delivered", "records.in_flight_at_end")
 	for i := range runs {
-		if generated, accounted := sumOf(&runs[i], "records.generated"), sumOf(&runs[i], outcomes...); generated == 0 || generated != accounted {
+		generated, accounted := sumOf(&runs[i], "records.generated"), sumOf(&runs[i], outcomes...)
+		if generated == 0 || generated != accounted {
 			messages = append(messages, fmt.Sprintf("run %d of the %s model has %.0f records, but %.0f have an outcome", i, model, generated, accounted))
 		}
 	}

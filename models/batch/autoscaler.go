@@ -84,7 +84,8 @@ func (s *groupScaler) scaleTo(w *world, now sim.Time, pods int) {
 		for i := range g.ConsumersOfPod(n) {
 			w.engine.Schedule(now, evStartOrStopScaledMember, sim.Entity(first+i), 0)
 		}
-		if next, moved := w.cluster.consumers.nodePools.ReleasePod(now, nodes.PodID{GroupIndex: s.groupIndex, PodIndex: n}); moved {
+		next, moved := w.cluster.consumers.nodePools.ReleasePod(now, nodes.PodID{GroupIndex: s.groupIndex, PodIndex: n})
+		if moved {
 			w.injector.schedulePodStart(next.NodeReadyAt, next.PodID)
 		}
 	}

@@ -85,7 +85,8 @@ func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event),
 	}
 	installed := false
 	return s.runWithHooks(0, func(w *world, _ *sim.Event) {
-		if group := &w.cluster.consumers.scalerByGroup[0]; !installed {
+		group := &w.cluster.consumers.scalerByGroup[0]
+		if !installed {
 			installed, group.autoscaler = true, x
 			group.scheduleNextEvaluation(w)
 		}
@@ -109,7 +110,8 @@ func autoscaledScenario(config, autoscaler string) testScenario {
 func TestScaleUpWaitsForMemberStartup(t *testing.T) {
 	var groupSizes []int
 	_, scaler := autoscaledScenario("session.timeout.ms: 45000", "startup: 20 s").newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
-		if n := w.cluster.runningMemberCount(0); e.At >= simTime(0) && (len(groupSizes) == 0 || groupSizes[len(groupSizes)-1] != n) {
+		n := w.cluster.runningMemberCount(0)
+		if e.At >= simTime(0) && (len(groupSizes) == 0 || groupSizes[len(groupSizes)-1] != n) {
 			groupSizes = append(groupSizes, n)
 			if n == 4 && scenarioTime(e.At) != 25*time.Second {
 				t.Errorf("the fourth member started at %v, want 25 s", scenarioTime(e.At))

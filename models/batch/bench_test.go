@@ -105,7 +105,8 @@ func BenchmarkCostPerRequest(b *testing.B) {
 func (w *world) serveRequests(requests int) (events int) {
 	for ; requests > 0; events++ {
 		e, _ := w.engine.Next()
-		if w.dispatch(e); e.Kind == evPassRequestToIOThread {
+		w.dispatch(e)
+		if e.Kind == evPassRequestToIOThread {
 			requests--
 		}
 	}

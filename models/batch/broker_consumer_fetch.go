@@ -346,7 +346,8 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 func (s *servers) loadBatchesIntoMemory(now sim.Time, rep *replica, batches []logEntry) (ready sim.Time, diskBytes int64) {
 	b, log, uncachedBytes := int(rep.broker), &rep.log, int64(0)
 	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition) && batches[i].baseOffset >= log.tiers.localStart; i++ {
-		if at := batches[i].diskBytePosition; at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
+		at := batches[i].diskBytePosition
+		if at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
 			uncachedBytes += s.cluster.entryBytes(&batches[i])
 			log.lastDiskReadPosition = at
 		}
@@ -402,14 +403,16 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		if b.lastAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
 			continue
 		}
-		if start := s.cluster.windowStart(&rep.log, k); b.maxTimestamp >= timestamp && s.cluster.bisectIfMerged(rep, e) {
+		start := s.cluster.windowStart(&rep.log, k)
+		if b.maxTimestamp >= timestamp && s.cluster.bisectIfMerged(rep, e) {
 			k = start - 1 // Search the parts of the window.
 			continue
 		}
 		offset := e.baseOffset
 		for r := b.firstRecord; r >= 0; r = s.cluster.records[r].nextInBatch {
 			created := s.cluster.records[r].evenTimes
-			if offset += kafka.Offset(created.countBefore(timestamp)); created.last >= timestamp {
+			offset += kafka.Offset(created.countBefore(timestamp))
+			if created.last >= timestamp {
 				p.fromOffset = offset
 				return
 			}

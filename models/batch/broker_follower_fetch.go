@@ -84,7 +84,8 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 	follower := &s.cluster.replicas[p.replica]
 	follower.inFetchSession = false // Drop the replica from the fetch session until its fetch has passed validation below.
 	r := s.cluster.replicaOnBroker(p.partition, int(thread.leader))
-	if p.errorCode = s.leadershipError(r, p.leaderEpoch); p.errorCode != fetchOK {
+	p.errorCode = s.leadershipError(r, p.leaderEpoch)
+	if p.errorCode != fetchOK {
 		return true
 	}
 	rep := &s.cluster.replicas[r]
@@ -137,7 +138,8 @@ func (s *servers) hasMinFetchBytes(f fetcherID) bool {
 		if !rep.hasUpdateToFetch || rep.fetcher != f {
 			continue
 		}
-		if leader := s.leaderReplica(thread, rep); leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
+		leader := s.leaderReplica(thread, rep)
+		if leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
 			followerEnd := leader.leaderState.Followers[rep.indexInAssignment].LogEnd
 			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(), min(missing, int64(config.ReplicaFetchMaxBytes)))
 		}
@@ -382,7 +384,8 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 			bytes += size
 		}
 		s.logFollowerAppend(now, rep, p.fromOffset)
-		if rep.caughtUp = rep.log.endOffset >= p.highWatermark; rep.throttleFlags&throttledFollower != 0 {
+		rep.caughtUp = rep.log.endOffset >= p.highWatermark
+		if rep.throttleFlags&throttledFollower != 0 {
 			s.replicationThrottles[rep.broker].followerTraffic.RecordBytes(now, bytes)
 		}
 		done = s.net.machines.AppendToPageCache(int(rep.broker), now, bytes)

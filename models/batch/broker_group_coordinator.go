@@ -148,7 +148,8 @@ func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 	delete(s.groupTimers, timer)
 	s.runCoordinatorStateMachine(now, group, func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		before := g.MemberCount()
-		if out = g.OnTimer(now, t, out); t.Kind == groups.SessionTimer && g.MemberCount() < before {
+		out = g.OnTimer(now, t, out)
+		if t.Kind == groups.SessionTimer && g.MemberCount() < before {
 			m, trigger := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)], wait.RebalanceAfterFailure
 			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isHalted() && !s.net.processes[m.node].paused { // It is busy with a record.
 				trigger, m.waits.wasEvictedWhileBusy, m.fetchLoop.isRejected = wait.RebalanceAfterEviction, true, true
@@ -416,7 +417,8 @@ func (s *servers) preserveOffsetCommitOrder(m *message) {
 		return
 	}
 	for k := range m.partitions {
-		if at := slices.IndexFunc(latest.partitions, func(p partitionData) bool { return p.groupPartition == m.partitions[k].groupPartition }); at >= 0 {
+		at := slices.IndexFunc(latest.partitions, func(p partitionData) bool { return p.groupPartition == m.partitions[k].groupPartition })
+		if at >= 0 {
 			m.partitions[k].fromOffset = latest.partitions[at].fromOffset
 		}
 	}
@@ -444,7 +446,8 @@ func (s *servers) completeOffsetsWrite(id msgID, ready sim.Time) {
 	}
 	m.errorCode = uint8(code)
 	s.logOffsetCommit(ready, m, code)
-	if g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].groupIndex]; code == groups.NoGroupError && g.coordinator == m.to {
+	g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].groupIndex]
+	if code == groups.NoGroupError && g.coordinator == m.to {
 		for k := range m.partitions {
 			g.applyLoggedCommit(m.partitions[k].groupPartition, m.partitions[k].fromOffset)
 		}

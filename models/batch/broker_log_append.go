@@ -79,7 +79,8 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 		if follower.fetcher < 0 || follower.fetchSourceBroker != rep.broker || !follower.inFetchSession {
 			continue
 		}
-		if thread := &s.net.fetchers[follower.fetcher]; thread.sessionEstablished && thread.lastFetchAt > f.LastFetchTime {
+		thread := &s.net.fetchers[follower.fetcher]
+		if thread.sessionEstablished && thread.lastFetchAt > f.LastFetchTime {
 			f.OnFetch(thread.lastFetchAt, f.LogEnd, rep.log.endOffset, f.BrokerEpoch)
 		}
 	}

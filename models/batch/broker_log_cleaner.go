@@ -110,7 +110,8 @@ func (s *servers) onCleanerStep(now sim.Time, b nodeID) {
 	if t.pass == nil || t.pass.isAborted() {
 		t.pass = s.startPassOnDirtiestLog(now, b)
 	}
-	if t.wakeAt = now.Add(cleaner.IdleTime(&s.topology.clusterOf(b).Config.Cleaner)); t.pass != nil {
+	t.wakeAt = now.Add(cleaner.IdleTime(&s.topology.clusterOf(b).Config.Cleaner))
+	if t.pass != nil {
 		t.wakeAt = s.cleanChunk(now, c, t.pass)
 		c.busyTime += max(0, min(t.wakeAt, s.loadEndTime).Sub(now))
 	}
@@ -126,7 +127,8 @@ func (s *servers) startPassOnDirtiestLog(now sim.Time, b nodeID) *cleaningPass {
 		if rep.log.cleaning == nil || rep.log.cleaning.pass != nil {
 			continue
 		}
-		if sections, _ := s.cleanableSections(now, rep); sections.IsDue(&s.configOf(rep).Compaction) && sections.DirtyRatio() > highest {
+		sections, _ := s.cleanableSections(now, rep)
+		if sections.IsDue(&s.configOf(rep).Compaction) && sections.DirtyRatio() > highest {
 			dirtiest, highest = rep, sections.DirtyRatio()
 		}
 	}
@@ -157,7 +159,8 @@ func (s *servers) cleanChunk(now sim.Time, c *logCleaner, p *cleaningPass) sim.T
 		s.net.brokers[b].appendedBytes += written
 		done = max(done, m.AppendToPageCache(b, now, written))
 	}
-	if p.chunksDone++; p.chunksDone == p.chunkCount {
+	p.chunksDone++
+	if p.chunksDone == p.chunkCount {
 		unsynced := int64(m.host.BytesAppended(b) - m.host.SyncedUpTo(now, b))
 		done = done.Add(m.Fsync(b, now, min(unsynced, int64(p.WrittenBytes))).Sub(now))
 	}
@@ -183,7 +186,8 @@ func (s *servers) measureCompactedLogs(now sim.Time) {
 			continue
 		}
 		counts, state := &s.cluster.compaction.countsByTopic[t], rep.log.cleaning
-		if counts.LogBytes += float64(rep.log.sizeBytes); state == nil {
+		counts.LogBytes += float64(rep.log.sizeBytes)
+		if state == nil {
 			counts.LogBytes += spec.RetainedBytes(t, rates[t], 0, 0.5)
 			continue
 		}

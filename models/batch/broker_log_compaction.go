@@ -146,12 +146,14 @@ func (s *servers) cleanableSections(now sim.Time, rep *replica) (x cleaner.Secti
 	end = c.checkpoint
 	for _, d := range c.dirtySegments {
 		clean -= d.bytes
-		if isCleanable = isCleanable && d.endOffset <= stable && now.Sub(d.newest) >= minLag; isCleanable {
+		isCleanable = isCleanable && d.endOffset <= stable && now.Sub(d.newest) >= minLag
+		if isCleanable {
 			end, x.DirtyBytes, x.DirtySeconds = d.endOffset, x.DirtyBytes+float64(d.bytes), max(x.DirtySeconds, now.Sub(d.oldest).Seconds())
 			c.prior.dirty, c.prior.uncleanable = c.prior.dirty+c.prior.uncleanable, 0
 		}
 	}
-	if x.CleanBytes = float64(max(0, clean)) + c.prior.clean; c.prior.dirty > 0 {
+	x.CleanBytes = float64(max(0, clean)) + c.prior.clean
+	if c.prior.dirty > 0 {
 		x.DirtyBytes, x.DirtySeconds = x.DirtyBytes+c.prior.dirty, c.prior.seconds+now.Sub(sim.Time(prologueDuration)).Seconds()
 	}
 	return x, end
@@ -182,7 +184,8 @@ func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
 	p.endOffset, p.indexedBytes = s.buildOffsetMap(rep.broker, log, end)
 	p.Pass = cleaner.Pass{CleanBytes: sections.CleanBytes, DirtyBytes: float64(p.indexedBytes) + p.priorDirty, RecordBytes: c.recordBytes}
 	evicted := 0.0
-	if prior := c.prior.clean + p.priorDirty; prior*float64(len(s.cluster.replicasByBroker[b])) > float64(s.net.machines.PageCacheSize(b)) {
+	prior := c.prior.clean + p.priorDirty
+	if prior*float64(len(s.cluster.replicasByBroker[b])) > float64(s.net.machines.PageCacheSize(b)) {
 		evicted = prior
 	}
 	for i := 0; i < len(log.entries) && log.entries[i].baseOffset < p.endOffset; i++ {

@@ -45,7 +45,8 @@ func clockMillis(at sim.Time) int64 { return int64(at) / int64(time.Millisecond)
 // unset, so that no periodic flush happens.
 func (s *servers) warnIfFlushMsIsIneffective() {
 	for i := range s.topology.spec.Topics {
-		if t := &s.topology.topics[i]; t.config.FlushTime != scenario.Forever && t.cluster.Config.FlushCheckInterval == scenario.Forever {
+		t := &s.topology.topics[i]
+		if t.config.FlushTime != scenario.Forever && t.cluster.Config.FlushCheckInterval == scenario.Forever {
 			s.addWarning(diag.FlushIneffective.Warning(
 				"flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; set log.flush.scheduler.interval.ms to flush periodically"))
 			return

@@ -103,7 +103,8 @@ func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 		if !follower.inFetchSession {
 			continue
 		}
-		if followerState := &rep.leaderState.Followers[follower.indexInAssignment]; followerState.LogEnd != replication.UnknownOffset {
+		followerState := &rep.leaderState.Followers[follower.indexInAssignment]
+		if followerState.LogEnd != replication.UnknownOffset {
 			followerState.BrokerEpoch = s.followerBrokerEpoch(thread)
 			if followerState.LogEnd == rep.log.endOffset {
 				followerState.OnFetch(now, followerState.LogEnd, rep.log.endOffset, followerState.BrokerEpoch)
@@ -193,7 +194,8 @@ func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionDat
 func (s *servers) requestISRRecheck(rep *replica) {
 	base := int(rep.firstReplica)
 	for i := range rep.leaderState.Followers {
-		if f := s.cluster.replicas[base+i].fetcher; f >= 0 && !rep.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
+		f := s.cluster.replicas[base+i].fetcher
+		if f >= 0 && !rep.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
 			s.net.fetchers[f].outOfISRReplicaCount++
 		}
 	}
@@ -262,7 +264,8 @@ func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
 func (s *servers) applyMinISR(b nodeID, topic, minISR int) {
 	s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics)+topic] = minISR
 	for _, r := range s.cluster.replicasByBroker[b] {
-		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && s.topology.partitions[rep.partition].topicIndex == topic {
+		rep := &s.cluster.replicas[r]
+		if rep.role == roleLeader && s.topology.partitions[rep.partition].topicIndex == topic {
 			rep.leaderState.MinISR = s.effectiveMinISR(b, rep.partition)
 		}
 	}

@@ -16,7 +16,8 @@ const minLogTaskInterval = 100 * time.Millisecond
 // any topic has a retention limit.
 func (s *servers) scheduleRetentionCheck(now sim.Time, b nodeID) {
 	for t := range s.topicConfig {
-		if c := &s.topicConfig[t]; c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded || s.tiered != nil {
+		c := &s.topicConfig[t]
+		if c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded || s.tiered != nil {
 			at := now
 			if s.engine.Now() == now {
 				at = now.Add(max(s.topology.clusterOf(b).Config.RetentionCheckInterval, minLogTaskInterval))

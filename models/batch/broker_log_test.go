@@ -62,7 +62,8 @@ func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand)
 	}
 	for i := range ids {
 		at := int64(i)
-		if e := l.entryAt(at); e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
+		e := l.entryAt(at)
+		if e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
 			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
 		}
 		next := ref.endOffset

@@ -60,7 +60,8 @@ func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 		}.newRunner(t)
 		startedAt, readyAt := sim.Time(0), sim.Time(0)
 		s.runWithHook(0, func(w *world, e *sim.Event) {
-			if br := &w.net.brokers[0]; e.At > simTime(20*time.Second) {
+			br := &w.net.brokers[0]
+			if e.At > simTime(20*time.Second) {
 				if startedAt == 0 && br.state == brokerStarting {
 					startedAt = e.At
 				}

@@ -70,7 +70,8 @@ func (s *servers) findShareRecords(now sim.Time, member *memberState, p *partiti
 		g.updateShareOffsets(p.groupPartition)
 	}
 	next, ok := x.NextOffset()
-	if p.fromOffset = next; !ok || next >= s.cluster.readableEndOffset(rep, &member.config.Config) {
+	p.fromOffset = next
+	if !ok || next >= s.cluster.readableEndOffset(rep, &member.config.Config) {
 		return nil
 	}
 	return rep
@@ -119,7 +120,8 @@ func (s *servers) acquireShareRecords(now sim.Time, m *message, p *partitionData
 	limit := min(config.MaxPollRecords-int64(len(member.share.sessions[m.to].response)), max(1, roomBytes*int64(first.recordCount)/int64(first.bytes)))
 	fetch := share.Fetch{At: now, Member: share.Member(i), MaxRecords: int(limit), ReadableEnd: s.cluster.readableEndOffset(rep, config)}
 	if p.fromOffset < rep.log.tiers.localStart { // A ShareFetch divides its size limit among its partitions (PartitionMaxBytesStrategy).
-		if fetch.ReadableEnd = min(fetch.ReadableEnd, s.readRemoteSegment(rep, p.fromOffset, roomBytes/int64(len(m.partitions)))); fetch.ReadableEnd <= p.fromOffset {
+		fetch.ReadableEnd = min(fetch.ReadableEnd, s.readRemoteSegment(rep, p.fromOffset, roomBytes/int64(len(m.partitions))))
+		if fetch.ReadableEnd <= p.fromOffset {
 			return nil
 		}
 	}

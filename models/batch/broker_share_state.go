@@ -114,7 +114,8 @@ func (s *servers) acknowledgeShareRecords(now sim.Time, i memberID, b nodeID, ac
 			continue
 		}
 		r.acks = slices.Clone(r.acks)
-		if session.pendingWrites++; session.pendingWrites == 1 {
+		session.pendingWrites++
+		if session.pendingWrites == 1 {
 			session.writeBlocker = ""
 		}
 		s.queueShareStateRequest(now, b, r)
@@ -177,7 +178,8 @@ func (s *servers) completeShareStateRequest(now sim.Time, b nodeID, r *shareStat
 	switch x := r.partition; {
 	case x.leaderEpoch != r.leaderEpoch: // The coordinator fences a former leader.
 	case r.acks != nil:
-		if x.CompleteWrite(r.acks, isStored); !isStored {
+		x.CompleteWrite(r.acks, isStored)
+		if !isStored {
 			x.lastFailedWriteAt = now
 		}
 		s.expireLocks(now, x)

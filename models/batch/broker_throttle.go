@@ -52,7 +52,8 @@ func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch
 	exceeded := t.followerTraffic.IsExceeded(now, t.rate)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
-		if rep.skippedByThrottle = exceeded && rep.throttleFlags&throttledFollower != 0 && !rep.caughtUp; rep.skippedByThrottle {
+		rep.skippedByThrottle = exceeded && rep.throttleFlags&throttledFollower != 0 && !rep.caughtUp
+		if rep.skippedByThrottle {
 			rep.inFetchSession = false
 			s.includeInNextFetch(r)
 		}

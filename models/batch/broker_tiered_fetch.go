@@ -28,7 +28,8 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 	s.cluster.unpackForRead(rep, from, maxBytes)
 	bytes := int64(0)
 	for _, e := range rep.log.entriesBetween(from, end) {
-		if bytes += int64(s.cluster.batches[e.batch].bytes); bytes >= maxBytes {
+		bytes += int64(s.cluster.batches[e.batch].bytes)
+		if bytes >= maxBytes {
 			break
 		}
 	}
@@ -36,7 +37,8 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 	if !s.isObjectStoreDown(rep.broker) {
 		at, outcome = s.tiered.brokers[b].readers.Read(now, cluster, tiered.SegmentID{Partition: rep.partition, End: end}, bytes)
 	}
-	switch f.readyAt = max(f.readyAt, at); outcome {
+	f.readyAt = max(f.readyAt, at)
+	switch outcome {
 	case tiered.ReadSucceeded:
 		s.net.brokers[b].bytesIn += bytes
 		f.readyAt = max(f.readyAt, s.net.machines.ReceiveOnNIC(b, now, bytes), s.net.machines.SpendCPUHandlingResponse(b, now, bytes, 0, 0))

@@ -96,7 +96,8 @@ func (s *servers) fillTieredLogs() {
 
 // tieredConfigOf returns the settings of a replica's topic, or nil if the topic is not tiered.
 func (s *servers) tieredConfigOf(rep *replica) *scenario.TopicConfig {
-	if t := s.topology.partitions[rep.partition].topicIndex; s.topicConfig[t].IsTiered() && !s.topology.topics[t].internal {
+	t := s.topology.partitions[rep.partition].topicIndex
+	if s.topicConfig[t].IsTiered() && !s.topology.topics[t].internal {
 		return &s.topicConfig[t]
 	}
 	return nil
@@ -143,7 +144,8 @@ func (s *servers) deleteLocalSegments(now sim.Time, rep *replica, config *scenar
 	maxAge, maxBytes := config.LocalRetention()
 	before := t.prior.Bytes()
 	t.prior.Trim(now, log.localBytes()-before, maxAge, maxBytes)
-	if log.deletedFiles.obsoleteBytes += before - t.prior.Bytes(); t.prior.Segments > 0 {
+	log.deletedFiles.obsoleteBytes += before - t.prior.Bytes()
+	if t.prior.Segments > 0 {
 		return
 	}
 	uploaded := s.uploadedSegments(rep, min(t.knownUploadEnd, rep.highWatermark))

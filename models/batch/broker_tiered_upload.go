@@ -54,7 +54,8 @@ func (s *servers) onRemoteLogTasks(now sim.Time, b nodeID) {
 			continue
 		}
 		uploaded := s.uploadedSegments(rep, rep.log.endOffset)
-		if rep.log.tiers.knownUploadEnd = uploaded.End(); !s.isCurrentLeader(rep) {
+		rep.log.tiers.knownUploadEnd = uploaded.End()
+		if !s.isCurrentLeader(rep) {
 			continue
 		}
 		s.expireRemoteSegments(now, rep, uploaded)
@@ -71,7 +72,8 @@ func (s *servers) onRemoteLogTasks(now sim.Time, b nodeID) {
 func (s *servers) expireRemoteSegments(now sim.Time, rep *replica, uploaded tiered.RemoteLog) {
 	config, prior := s.tieredConfigOf(rep), &s.tiered.priorData[rep.partition]
 	prior.Trim(now, rep.log.sizeBytes, config.RetentionTime, config.RetentionBytes)
-	if end := uploaded.Expired(now, config, rep.log.sizeBytes+prior.Bytes()).End(); prior.Segments == 0 && end > 0 && end <= rep.highWatermark {
+	end := uploaded.Expired(now, config, rep.log.sizeBytes+prior.Bytes()).End()
+	if prior.Segments == 0 && end > 0 && end <= rep.highWatermark {
 		s.advanceLogStart(rep, end)
 		*prior = tiered.PriorData{}
 	}
@@ -151,7 +153,8 @@ func (s *servers) advanceCopyTask(now sim.Time, m *remoteLogManager, t *copyTask
 // segmentAt returns the segment of a log that begins at start, and reports whether it has been rolled.
 func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment, isClosed bool) {
 	config, rolledAt, first := s.tieredConfigOf(rep), rep.log.tiers.rolledAt, sim.Time(0)
-	if x.Start = start; start == 0 {
+	x.Start = start
+	if start == 0 {
 		prior := &s.tiered.priorData[rep.partition]
 		x.Bytes, first = prior.HeadBytes, prior.RolledAt
 	}
@@ -182,7 +185,8 @@ func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 	for ; n < len(entries) && bytes < uploadChunkBytes; n++ {
 		bytes += int64(s.cluster.batches[entries[n].batch].bytes)
 	}
-	if t.sentUpTo = t.segment.End; n < len(entries) {
+	t.sentUpTo = t.segment.End
+	if n < len(entries) {
 		t.sentUpTo = entries[n].baseOffset
 	}
 	b := int(rep.broker)

@@ -226,7 +226,8 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
 	base := int(leader.firstReplica)
 	for k := range leader.leaderState.Followers {
-		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
+		other := &s.cluster.replicas[base+k]
+		if other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
 			return true
 		}
 	}
@@ -300,7 +301,8 @@ func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 		s.sendProduceResponse(id, now)
 		return true
 	case s.cluster.transactions.byProducer[i].markersPending: // Wait and retry, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
-		if wait = concurrentTxnRetryBackoff; m.deadline == 0 && !s.topology.clusterOf(m.to).Version.IsKafka3() {
+		wait = concurrentTxnRetryBackoff
+		if m.deadline == 0 && !s.topology.clusterOf(m.to).Version.IsKafka3() {
 			m.deadline = now.Add(concurrentTxnTimeout)
 		}
 	default:
@@ -426,7 +428,8 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 // (TransactionCoordinator.abortTimedOutTransactions).
 func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
 	s.engine.Schedule(now.Add(s.topology.clusterOf(s.producerNode(i)).Config.TransactionCheckInterval), evTxnTimeoutCheck, sim.Entity(i), 0)
-	if t := &s.cluster.transactions.byProducer[i]; t.startedAt == sim.Never || t.markersPending || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
+	t := &s.cluster.transactions.byProducer[i]
+	if t.startedAt == sim.Never || t.markersPending || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
 		return
 	}
 	if _, status := s.txnCoordinator(now, i, noNode); status == txnCoordinatorReady {
@@ -445,7 +448,8 @@ func (s *servers) warnIfPollOutlastsTxn(i producerID) {
 	if member < 0 {
 		return
 	}
-	if m := &s.cluster.consumers.members[member]; m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
+	m := &s.cluster.consumers.members[member]
+	if m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
 		s.addWarning(diag.TransactionTimedOut.Warning(
 			"group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
 				"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms"))

@@ -41,7 +41,8 @@ func (m *memberState) resetLibrdkafka() {
 // request to a broker that responds.
 func (cl *clients) responsiveBrokerConn(now sim.Time, node nodeID, timeout time.Duration) (to brokerConn) {
 	for range cl.topology.clusterOf(node).brokerCount() {
-		if to = cl.bootstrapConn(now, node, timeout); !cl.net.processes[to.broker].paused && !cl.wouldDialTimeOut(node, to.broker) {
+		to = cl.bootstrapConn(now, node, timeout)
+		if !cl.net.processes[to.broker].paused && !cl.wouldDialTimeOut(node, to.broker) {
 			return to
 		}
 	}
@@ -108,7 +109,8 @@ func (cl *clients) backOffPrefetch(now sim.Time, i memberID, b nodeID) {
 	c, s, reconnect := &m.config.Config, &m.fetchStateByBroker[b], &m.librdkafka.reconnectBackoffs[b]
 	urgency := refreshMetadataNow
 	s.nextFetchAt = now.Add(max(c.Librdkafka.FetchErrorBackoff, minRequestInterval))
-	if s.consecutiveFailures++; s.consecutiveFailures > 1 {
+	s.consecutiveFailures++
+	if s.consecutiveFailures > 1 {
 		reconnect.Advance(s.sentAt, &m.backoffRandom, c.ReconnectBackoff, c.ReconnectBackoffMax)
 		reconnect.Advance(now, &m.backoffRandom, c.ReconnectBackoff, c.ReconnectBackoffMax)
 		s.nextFetchAt, urgency = reconnect.Until, refreshMetadataLater
@@ -168,7 +170,8 @@ func (cl *clients) takeNextPrefetchedRecord(now sim.Time, i memberID) bool {
 // hasUnreachableLeader reports whether the last fetch from the leader of an owned partition failed.
 func (m *memberState) hasUnreachableLeader() bool {
 	for k := range m.ownedPartitions {
-		if b := m.leaderByPartition[m.ownedPartitions[k].groupPartitionIndex]; b >= 0 && m.fetchStateByBroker[b].consecutiveFailures > 0 {
+		b := m.leaderByPartition[m.ownedPartitions[k].groupPartitionIndex]
+		if b >= 0 && m.fetchStateByBroker[b].consecutiveFailures > 0 {
 			return true
 		}
 	}
@@ -199,7 +202,8 @@ func (cl *clients) waitForFullBatch(now sim.Time, m *memberState) bool {
 
 // onBatchCallTimeout returns an incomplete batch to the application.
 func (cl *clients) onBatchCallTimeout(now sim.Time, i memberID, _ int64) {
-	if m := &cl.cluster.consumers.members[i]; m.isWaitingInPoll && m.librdkafka.isCallTimerSet && now >= m.librdkafka.callEndsAt {
+	m := &cl.cluster.consumers.members[i]
+	if m.isWaitingInPoll && m.librdkafka.isCallTimerSet && now >= m.librdkafka.callEndsAt {
 		cl.completePoll(now, i)
 		m.librdkafka.startBatchCall(now)
 	}
@@ -216,7 +220,8 @@ func (cl *clients) commitStoredOffsets(now sim.Time, i memberID) {
 	}
 	m.storeFinishedOffsets(now)
 	unanswered := m.autoCommit.requestID
-	if m.autoCommit.requestID = cl.commitPositions(now, i, false); m.autoCommit.requestID == 0 {
+	m.autoCommit.requestID = cl.commitPositions(now, i, false)
+	if m.autoCommit.requestID == 0 {
 		m.autoCommit.requestID = unanswered
 		return
 	}

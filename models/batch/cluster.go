@@ -106,7 +106,8 @@ func (c *cluster) processedOffset(g *groupState, partitionIndex int32) kafka.Off
 // committedLag returns a partition's high watermark minus the group's committed offset.
 func (c *cluster) committedLag(group, partitionIndex int) int64 {
 	rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[partitionIndex].partition)
-	if committed := max(c.consumers.groups[group].committedOffsets[partitionIndex], 0); hasLeader && rep.highWatermark > committed {
+	committed := max(c.consumers.groups[group].committedOffsets[partitionIndex], 0)
+	if hasLeader && rep.highWatermark > committed {
 		return int64(rep.highWatermark - committed)
 	}
 	return 0

@@ -123,7 +123,8 @@ func (c *cluster) openElectionLossWindow(now sim.Time, p kafka.PartitionID, befo
 // trackISRProposal stores the time since which a partition's current leader has been proposing an
 // ISR change.
 func (c *cluster) trackISRProposal(now sim.Time, rep *replica) {
-	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment {
+	v := &c.metrics.partitions[rep.partition]
+	if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment {
 		v.isrProposedAt = min(v.isrProposedAt, now)
 		v.outOfSyncSince = min(v.outOfSyncSince, now)
 	}

@@ -161,7 +161,8 @@ func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 // done is their batch, or noBatch.
 func (c *cluster) removeUnackedRecords(now sim.Time, p kafka.PartitionID, n int64, done batchID) {
 	v := &c.metrics.partitions[p]
-	if v.unackedRecords -= n; v.unackedRecords == 0 {
+	v.unackedRecords -= n
+	if v.unackedRecords == 0 {
 		c.closeAckGap(now, p, done)
 	}
 }
@@ -278,7 +279,8 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 		status.HasLeader = c.net.processes[leader].up && c.net.brokers[leader].epoch != kafka.NoBrokerEpoch
 		status.IsLeaderResponsive = c.isUpAndNotPaused(leader) && c.net.canProducersReach(c.topology.partitions[p].topicIndex, leader)
 		for i, id := range c.replicaAssignments[p] {
-			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isUpAndNotPaused(b) || !c.net.canReach(b, leader)) {
+			b := nodeID(id) - 1
+			if s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isUpAndNotPaused(b) || !c.net.canReach(b, leader)) {
 				status.HasUnresponsiveFollower = true
 			}
 		}
@@ -332,7 +334,8 @@ func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch)
 	if (c.hadUncleanElection[p.partition] || c.metrics.invariantCheckState.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) && epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
 		return // Ignore an acknowledgement by a former leader if the partition may have lost committed data.
 	}
-	if end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount); v.lastAckedBatch == noBatch || end > v.lastAckedEndOffset {
+	end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount)
+	if v.lastAckedBatch == noBatch || end > v.lastAckedEndOffset {
 		v.lastAckedBatch, v.lastAckedEndOffset = p.batch, end
 	}
 }

@@ -33,7 +33,8 @@ func (c *cluster) addProduceLatencies(latencies *stats.Sketch, meters waitMeters
 		for j := range sample.size {
 			k, weight := sample.point(j)
 			at := created.at(k)
-			if latencies.Add(int64(now.Sub(at)), uint64(weight)); len(meters) > 0 && meters.sampleMany(at, now, weight) {
+			latencies.Add(int64(now.Sub(at)), uint64(weight))
+			if len(meters) > 0 && meters.sampleMany(at, now, weight) {
 				c.observeLatency(meters, b, at)
 			}
 		}
@@ -137,7 +138,8 @@ func (c *cluster) addDeliveryLatencies(latencies *stats.Sketch, meters waitMeter
 	for j := range sample.size {
 		k, weight := sample.point(j)
 		createdAt, at := created.at(k), finished.at(k)
-		if latencies.Add(int64(at.Sub(createdAt)), uint64(weight)); len(meters) > 0 && meters.sampleMany(createdAt, at, weight) {
+		latencies.Add(int64(at.Sub(createdAt)), uint64(weight))
+		if len(meters) > 0 && meters.sampleMany(createdAt, at, weight) {
 			one := *p
 			one.offset, one.createdAt = p.offset+kafka.Offset(k), createdAt
 			c.observeDelivery(meters, at, m, &one)

@@ -123,12 +123,14 @@ func (c *cluster) isMirrored(x *finalPlace, how way.Way) bool {
 // or their producer can. Otherwise the application waits for it, so they remain in flight, as they do with a single cluster.
 // If no group reads the topic from which a producer has failed over, all its records are lost.
 func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mishap, group int) {
-	if how.at = c.destroyedAt(b.partition); how.at == sim.Never || b.outcome != batchAcked || b.appendCount == 0 {
+	how.at = c.destroyedAt(b.partition)
+	if how.at == sim.Never || b.outcome != batchAcked || b.appendCount == 0 {
 		return mishap{}, noGroup
 	}
 	t, hasMirror, group := c.topology, false, noGroup
 	topic := t.partitions[b.partition].topicIndex
-	if r := c.routingOf(b.producer); r != nil && r.hasFailedOver && r.spec.Topic == topic && len(t.topics[topic].subscribers) == 0 {
+	r := c.routingOf(b.producer)
+	if r != nil && r.hasFailedOver && r.spec.Topic == topic && len(t.topics[topic].subscribers) == 0 {
 		return mishap{way.NotMirrored, how.at}, noGroup
 	}
 	for _, s := range t.topics[topic].subscribers {
@@ -137,7 +139,8 @@ func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mis
 		if isMirror && isMissing {
 			return mishap{way.NotMirrored, how.at}, t.groups[s.groupIndex].scenarioIndex
 		}
-		if hasMirror = hasMirror || isMirror; isMissing && group == noGroup {
+		hasMirror = hasMirror || isMirror
+		if isMissing && group == noGroup {
 			group = t.groups[s.groupIndex].scenarioIndex
 		}
 	}

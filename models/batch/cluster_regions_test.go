@@ -127,7 +127,8 @@ func TestRandomScenariosRunInSecondCluster(t *testing.T) {
 	for seed := uint64(1); seed <= effort.ByTestMode[uint64](1, 3, 400); seed++ {
 		text, _ := generateRandomScenario(seed)
 		spec := behindIdleCluster(mustParse(t, text))
-		if r := runWithinClusters(t, spec); r.metricValue("leaderless.time{topic=idle}")+r.metricValue("under_replicated.time{topic=idle}") > 0 {
+		r := runWithinClusters(t, spec)
+		if r.metricValue("leaderless.time{topic=idle}")+r.metricValue("under_replicated.time{topic=idle}") > 0 {
 			t.Errorf("seed %d: a fault of the second cluster affects the first", seed)
 		}
 		rep, log, err := runnerOf(t, spec).runner.Record(t.Context(), 0)
@@ -234,7 +235,8 @@ consumers:
 		// The group misses 60 s of records, of which the older ones had reached the disks. Up to three are in transit at each end.
 		lost := r.metricValue("records.lost.acked")
 		assertBetween(t, "lost records", lost, 1197, 1203)
-		if got := []float64{r.recordsWithWay("records.lost.acked", c.want), r.metricValue("records.truncated")}; slices.Min(got) < lost {
+		got := []float64{r.recordsWithWay("records.lost.acked", c.want), r.metricValue("records.truncated")}
+		if slices.Min(got) < lost {
 			t.Errorf("of %g lost records, %g have the way %s and %g are truncated", lost, got[0], c.want, got[1])
 		}
 	}

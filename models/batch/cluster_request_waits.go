@@ -26,7 +26,8 @@ func (r *readWaitMeters) tracePublish(id recordID, i producerID, before services
 
 // tracePublishAck notes the acknowledgement of a record for which a call may be waiting.
 func (c *cluster) tracePublishAck(now sim.Time, id recordID, batch batchID) {
-	if published := c.metrics.readWaits.published; int(id) < len(published) && c.servicePublishedRecords[id].waitingServiceCallID != 0 {
+	published := c.metrics.readWaits.published
+	if int(id) < len(published) && c.servicePublishedRecords[id].waitingServiceCallID != 0 {
 		published[id].batch, published[id].ackedAt = batch, now
 	}
 }
@@ -59,7 +60,8 @@ func (c *cluster) observeViewAge(x *publishedRecord, at sim.Time, m *memberState
 	c.addDeliveryWaits(&o.Parts, m, p, at)
 	w, inConsumer := &r.published[p.record].before, o.Parts.Of(wait.Downstream)
 	c.addRequestWaits(&o.Parts, w, period{x.requestStartedAt, c.records[p.record].first})
-	if c.setOrigin(meters, o, m.groupIndex, p); o.Parts.Of(wait.Downstream) > 2*inConsumer {
+	c.setOrigin(meters, o, m.groupIndex, p)
+	if o.Parts.Of(wait.Downstream) > 2*inConsumer {
 		o.Origin.Service = c.topology.spec.Services[w.Service].Name
 	}
 	meters.observe(o)
@@ -95,7 +97,8 @@ func (c *cluster) addRequestWaits(parts *wait.Parts, w *services.Wait, during pe
 	r := &c.metrics.readWaits
 	trace, behindOthers := &r.published[w.Record], w.Publishing
 	var head wait.Parts
-	if createdAt := c.records[w.Record].first; trace.ackedAt > createdAt && trace.ackedAt.Sub(createdAt) <= w.Publishing {
+	createdAt := c.records[w.Record].first
+	if trace.ackedAt > createdAt && trace.ackedAt.Sub(createdAt) <= w.Publishing {
 		c.ackedSpans(trace, createdAt).addTo(&head, wait.Producer)
 		parts.AddAll(head, 1)
 		behindOthers -= trace.ackedAt.Sub(createdAt)
@@ -130,7 +133,8 @@ func (c *cluster) ackedSpans(trace *publishTrace, createdAt sim.Time) spanList {
 func (c *cluster) setRequestOrigin(o *wait.Observation, w *services.Wait) {
 	if w.Publishing > 0 {
 		trace := &c.metrics.readWaits.published[w.Record]
-		if o.Origin = c.originOfProducer(trace.producer); trace.ackedAt > 0 {
+		o.Origin = c.originOfProducer(trace.producer)
+		if trace.ackedAt > 0 {
 			spans := c.ackedSpans(trace, c.records[w.Record].first)
 			c.setBrokerOrigin(o, spans)
 			c.setWriteFaults(o, spans, trace.producer, c.batches[trace.batch].partition)

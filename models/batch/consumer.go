@@ -409,7 +409,8 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 			missingLeader = true
 			continue
 		}
-		if s := &m.fetchStateByBroker[b]; !s.inFlight && s.bufferedInCheck != m.fetchCheckCount && s.nextFetchAt <= now {
+		s := &m.fetchStateByBroker[b]
+		if !s.inFlight && s.bufferedInCheck != m.fetchCheckCount && s.nextFetchAt <= now {
 			cl.sendConsumerFetch(now, i, b)
 			m = &cl.cluster.consumers.members[i]
 		}

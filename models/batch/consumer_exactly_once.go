@@ -24,7 +24,8 @@ func (m *memberState) stillOwnsPartitionOf(r *polledRecord) bool {
 // between two polls, so it is deferred while a poll is being processed.
 func (cl *clients) onTxnCommitDue(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.isTxnCommitDue = true; !m.isProcessing && !cl.startTaskFlush(now, i) {
+	m.isTxnCommitDue = true
+	if !m.isProcessing && !cl.startTaskFlush(now, i) {
 		cl.commitConsumerTxn(now, i)
 	}
 }
@@ -173,7 +174,8 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	for k := range m.ownedPartitions {
 		m.ownedPartitions[k].committedOffset = -1
 	}
-	if m.syncCommitID = cl.commitPositions(now, i, true); m.syncCommitID != 0 {
+	m.syncCommitID = cl.commitPositions(now, i, true)
+	if m.syncCommitID != 0 {
 		return
 	}
 	// Java completes a rebalance only inside poll(), and commitSync throws until then

@@ -76,7 +76,8 @@ func (c *cluster) addCopyUnlessDuplicate(now sim.Time, m *memberState, r *polled
 	if m.config.Writer != nil {
 		cause = c.causeOfForwarding(now, m.groupIndex, r)
 	}
-	if r.isDropped = cause.exists() && c.topology.dropsDuplicate(m.groupIndex, cause); r.isDropped {
+	r.isDropped = cause.exists() && c.topology.dropsDuplicate(m.groupIndex, cause)
+	if r.isDropped {
 		c.noteUnforwarded(r.record, m.groupIndex, droppedAsDuplicate)
 		return false
 	}
@@ -181,7 +182,8 @@ func (m *memberState) updateUnackedOffsets() {
 		m.ownedPartitions[k].firstUnackedOffset = -1
 	}
 	for _, c := range slices.Backward(m.forwardedRecords) {
-		if at := m.ownedIndexByPartition[c.sourcePartition]; at >= 0 && m.ownedPartitions[at].assignmentID == c.assignmentID && !c.isAcked {
+		at := m.ownedIndexByPartition[c.sourcePartition]
+		if at >= 0 && m.ownedPartitions[at].assignmentID == c.assignmentID && !c.isAcked {
 			m.ownedPartitions[at].firstUnackedOffset = c.sourceOffset
 		}
 	}

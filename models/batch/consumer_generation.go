@@ -25,7 +25,8 @@ func (cl *clients) enterGeneration(now sim.Time, i memberID) {
 // restartCoordinatorLookup ends the backoff of a lookup when a lost coordinator has ended a consumer's session, because
 // the attempts to join count from then (Sarama's consumerGroup.retryNewSession).
 func (cl *clients) restartCoordinatorLookup(now sim.Time, i memberID) {
-	if m := &cl.cluster.consumers.members[i]; m.rules.EndsSessionOnDisconnect && m.findCoordinatorID != 0 && m.java.findCoordinatorBroker < 0 {
+	m := &cl.cluster.consumers.members[i]
+	if m.rules.EndsSessionOnDisconnect && m.findCoordinatorID != 0 && m.java.findCoordinatorBroker < 0 {
 		cl.findCoordinator(now, i)
 	}
 }

@@ -116,7 +116,8 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.dropAutoCommit()
 	cl.resolveOpenTxnOnExit(now, i)
-	if m.forwardedRecords = m.forwardedRecords[:0]; m.forwardingProducer >= 0 {
+	m.forwardedRecords = m.forwardedRecords[:0]
+	if m.forwardingProducer >= 0 {
 		cl.crashProducer(now, m.forwardingProducer)
 	}
 	m.isWaitingInPoll, m.isProcessing = false, false
@@ -179,7 +180,8 @@ func (cl *clients) onMemberTimer(now sim.Time, i memberID, at int64) {
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		wasEvicted := machine.HasExceededPollInterval()
-		if out = machine.OnWake(now, out); !wasEvicted && machine.HasExceededPollInterval() {
+		out = machine.OnWake(now, out)
+		if !wasEvicted && machine.HasExceededPollInterval() {
 			cl.cluster.noteDeparture(m, wait.RebalanceAfterEviction)
 		}
 		return out
@@ -206,7 +208,8 @@ func (cl *clients) onAutoCommitDue(now sim.Time, i memberID, inc int64) {
 		if m.isWaitingInPoll {
 			cl.maybeAutoCommit(now, i)
 		}
-		if m = &cl.cluster.consumers.members[i]; m.autoCommitDueAt() > now {
+		m = &cl.cluster.consumers.members[i]
+		if m.autoCommitDueAt() > now {
 			next = m.autoCommitDueAt()
 		}
 		next = max(next, now.Add(javaPollTimeout))
@@ -254,7 +257,8 @@ func (cl *clients) onMemberConnReset(now sim.Time, node, b nodeID, inc incarnati
 		return
 	}
 	cl.onConsumerFetchFailed(now, i, b)
-	if m = &cl.cluster.consumers.members[i]; m.coordinator == b && m.coordinatorIncarnation == inc {
+	m = &cl.cluster.consumers.members[i]
+	if m.coordinator == b && m.coordinatorIncarnation == inc {
 		m.kgo.conns[b].incarnation = notConnected
 		cl.onCoordinatorLost(now, i)
 	}

@@ -101,7 +101,8 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 			cl.endAutoCommit(now, i)
 			return
 		}
-		if c.hasStaleCoordinator = stale; stale || found < 0 {
+		c.hasStaleCoordinator = stale
+		if stale || found < 0 {
 			cl.onAutoCommitFailed(now, i)
 			return
 		}

@@ -111,7 +111,8 @@ func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 			})
 			// Compare modulo the interval, because one consumer may have just committed while
 			// another is about to.
-			if apart := math.Remainder(slices.Max(due).Sub(slices.Min(due)).Seconds(), 5); !(math.Abs(apart) <= 2*javaPollTimeout.Seconds()) {
+			apart := math.Remainder(slices.Max(due).Sub(slices.Min(due)).Seconds(), 5)
+			if !(math.Abs(apart) <= 2*javaPollTimeout.Seconds()) {
 				t.Errorf("run %d at %v: the next commits are due at %v", i, when, due)
 			}
 		}

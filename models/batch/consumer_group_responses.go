@@ -139,7 +139,8 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 			cl.onAtMostOnceCommitDone(now, i, err)
 			return
 		}
-		if m.syncCommitID = 0; m.flush.isEnabled { // The interval begins when the commit ends (StreamThread.maybeCommit).
+		m.syncCommitID = 0
+		if m.flush.isEnabled { // The interval begins when the commit ends (StreamThread.maybeCommit).
 			m.nextAutoCommitAt = now.Add(m.config.Config.AutoCommitInterval)
 		}
 		if err == groups.CoordinatorNotAvailable && m.rules.FetchRetry == clientrules.RetryAllFetches {
@@ -183,7 +184,8 @@ func (cl *clients) commitBeforeRevoke(now sim.Time, i memberID, partitionIndexes
 	if m.rules.RebalancesInBackground {
 		m.storeFinishedOffsets(now)
 	}
-	if m.revokeCommitID = cl.commitPositions(now, i, true); m.revokeCommitID == 0 {
+	m.revokeCommitID = cl.commitPositions(now, i, true)
+	if m.revokeCommitID == 0 {
 		cl.finishRevocation(now, i)
 	}
 }

@@ -72,7 +72,8 @@ func (cl *clients) addSkippedMetadataRequestLoad(now sim.Time, m *memberState, r
 		return
 	}
 	took, pause := now.Sub(s.scheduledAt), min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
-	if skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1; skippedRequests > 0 {
+	skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1
+	if skippedRequests > 0 {
 		cl.net.chargeExtraRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
 	}
 }

@@ -53,7 +53,8 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		m.fetchStateByBroker[b].consecutiveFailures = 0
 	}
 	if summary.hasData && m.isWaitingInPoll {
-		if cl.completePoll(now, i); !m.rules.Prefetches {
+		cl.completePoll(now, i)
+		if !m.rules.Prefetches {
 			return
 		}
 	}
@@ -148,7 +149,8 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	c.fetchResponseID, c.partitionDataIndex, c.logEntryIndex, c.nextRecord = id, k, p.firstEntryIndex, -1
 	c.groupPartitionIndex, c.assignmentID = o.groupPartitionIndex, o.assignmentID
 	o.bufferedChunkCount++
-	if g := &cl.cluster.consumers.groups[m.groupIndex]; g.ownerByPartition[o.groupPartitionIndex] == i && !o.isConsumptionStopped {
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	if g.ownerByPartition[o.groupPartitionIndex] == i && !o.isConsumptionStopped {
 		g.waits.setStatus(now, o.groupPartitionIndex, g.waits.readStatus(i, o, msg.from))
 	}
 	o.positionHint = p.logPosition + int64(p.endEntryIndex-p.firstEntryIndex)
@@ -222,14 +224,16 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 		return machine.OnPoll(now, out)
 	})
 	cl.updateHeartbeatHold(now, i)
-	if m = &cl.cluster.consumers.members[i]; m.isProcessing { // Return if a partition revocation during OnPoll has already started the next poll's processing.
+	m = &cl.cluster.consumers.members[i]
+	if m.isProcessing { // Return if a partition revocation during OnPoll has already started the next poll's processing.
 		return
 	}
 	if m.share != nil {
 		cl.pollShareRecords(now, i)
 		return
 	}
-	if cl.maybeAutoCommit(now, i); m.isProcessing {
+	cl.maybeAutoCommit(now, i)
+	if m.isProcessing {
 		return
 	}
 	if m.fetchBufferHead < len(m.fetchBuffer) {
@@ -293,14 +297,16 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 	m.isWaitingInPoll, m.isProcessing = false, true
 	m.planCommitWaits()
 	commitFirst := m.commitTiming == scenario.CommitBeforeProcessing && m.awaitsCommitFirst() && !m.calls.impliesCommits
-	if m.processingStart = sim.Never; !commitFirst {
+	m.processingStart = sim.Never
+	if !commitFirst {
 		cl.startProcessing(now, i)
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnProcessingStarted(now, out)
 	})
 	cl.updateHeartbeatHold(now, i)
-	if m = &cl.cluster.consumers.members[i]; commitFirst {
+	m = &cl.cluster.consumers.members[i]
+	if commitFirst {
 		cl.commitBeforeProcessing(now, i)
 	} else if m.commitTiming == scenario.CommitBeforeProcessing && !m.calls.impliesCommits {
 		cl.commitPositions(now, i, false)
@@ -325,7 +331,8 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 			continue
 		}
 		m.calls.broker = cl.net.messages[c.fetchResponseID].from
-		if m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room); m.calls.endsBatch {
+		m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room)
+		if m.calls.endsBatch {
 			m.ownedPartitions[at].bufferedChunkCount--
 			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
@@ -494,7 +501,8 @@ func (cl *clients) markPolledRecordsProcessed(now sim.Time, i memberID) {
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
-		if at := m.ownedIndexByPartition[r.groupPartitionIndex]; at >= 0 && g.ownerByPartition[r.groupPartitionIndex] == i {
+		at := m.ownedIndexByPartition[r.groupPartitionIndex]
+		if at >= 0 && g.ownerByPartition[r.groupPartitionIndex] == i {
 			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex], m.ownedPartitions[at].processedOffset)
 		}
 	}

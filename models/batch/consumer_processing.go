@@ -93,7 +93,8 @@ func (c *cluster) takeHead(r *polledRecord, n int32) polledRecord {
 // The records of every entry are then all finished, all in progress or all not yet begun.
 func (c *cluster) splitPollAt(m *memberState, elapsed time.Duration) {
 	for k := 0; k < len(m.polledRecords); k++ {
-		if r := &m.polledRecords[k]; r.count > 1 && !r.isParallel && r.startDelay <= elapsed && elapsed < r.finishDelay {
+		r := &m.polledRecords[k]
+		if r.count > 1 && !r.isParallel && r.startDelay <= elapsed && elapsed < r.finishDelay {
 			head := c.takeHead(r, max(1, r.finishedCount(elapsed)))
 			m.polledRecords = slices.Insert(m.polledRecords, k, head)
 		}
@@ -185,7 +186,8 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 		r.startDelay = c[t]
 		start := min(max(r.startDelay, hang), maxProcessingTime)
 		work := d.slowedDuration(r.baseProcessingTime) + time.Duration(r.count)*d.commitWait
-		if r.finishDelay = min(start+work, maxProcessingTime); r.count > 1 && !r.isParallel {
+		r.finishDelay = min(start+work, maxProcessingTime)
+		if r.count > 1 && !r.isParallel {
 			r.finishInterval = (r.finishDelay - start) / time.Duration(r.count)
 		}
 		c.occupy(t, r)
@@ -217,7 +219,8 @@ func (cl *clients) drawProcessingTimes(m *memberState) {
 	for k := 0; k < len(cl.undividedPoll); {
 		r := &cl.undividedPoll[k]
 		n, base := min(r.count, threads-assigned), p.Time
-		if r.isParallel = threads > 1 && r.count > 1; !r.isParallel {
+		r.isParallel = threads > 1 && r.count > 1
+		if !r.isParallel {
 			n, base = sampler.Next(r.count)
 		}
 		part := *r

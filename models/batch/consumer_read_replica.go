@@ -75,7 +75,8 @@ func (cl *clients) followRedirect(now sim.Time, i memberID, o *ownedPartition, p
 func (cl *clients) leaveFailedFollower(now sim.Time, m *memberState, b nodeID) {
 	hasLeft := false
 	for k := range m.ownedPartitions {
-		if l := &m.ownedPartitions[k].readReplica; l.follower == kafka.BrokerID(b+1) && (!m.rules.KeepsFailedFollower || now >= l.expiresAt) {
+		l := &m.ownedPartitions[k].readReplica
+		if l.follower == kafka.BrokerID(b+1) && (!m.rules.KeepsFailedFollower || now >= l.expiresAt) {
 			l.follower, hasLeft = kafka.NoBroker, true
 		}
 	}
@@ -104,7 +105,8 @@ func (c *cluster) readReplicaOf(group int, groupPartition groupPartitionID) int 
 		return 0
 	}
 	m := &c.consumers.members[owner]
-	if at := m.ownedIndexByPartition[groupPartition]; at >= 0 && m.fetchSource(&m.ownedPartitions[at]) != m.leaderByPartition[groupPartition] {
+	at := m.ownedIndexByPartition[groupPartition]
+	if at >= 0 && m.fetchSource(&m.ownedPartitions[at]) != m.leaderByPartition[groupPartition] {
 		return int(m.ownedPartitions[at].readReplica.follower)
 	}
 	return 0
@@ -119,7 +121,8 @@ func (w *world) noteEndlessFollowerRead(read *GroupImpact, p kafka.PartitionID, 
 	if follower < 0 || !hasLeader || leader.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(follower)) {
 		return
 	}
-	if position := c.processedOffset(&c.consumers.groups[read.GroupIndex], groupPartition); position < leader.highWatermark {
+	position := c.processedOffset(&c.consumers.groups[read.GroupIndex], groupPartition)
+	if position < leader.highWatermark {
 		read.LongestDeliveryDelay = Interval{From: timeSinceScenarioStart(now) - c.recordAge(now, leader, position), To: scenario.Forever}
 	}
 }

@@ -99,7 +99,8 @@ func (cl *clients) decideAttemptResults(now sim.Time, i memberID) {
 			}
 			continue
 		}
-		if r.result = cl.attemptProcessing(now, i, &r); r.result == attemptRetryInPlace && m.share == nil {
+		r.result = cl.attemptProcessing(now, i, &r)
+		if r.result == attemptRetryInPlace && m.share == nil {
 			waiting = append(waiting, r.groupPartitionIndex)
 		}
 		kept = append(kept, r)

@@ -99,7 +99,8 @@ func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	if m.nextServiceCallIndex < m.firstPostponedRecordIndex {
 		cl.startNextRecordServiceCalls(now, i)
 	}
-	if m.unfinishedServiceCalls--; m.unfinishedServiceCalls == 0 {
+	m.unfinishedServiceCalls--
+	if m.unfinishedServiceCalls == 0 {
 		cl.schedulePollDone(now, m)
 	}
 }

@@ -109,7 +109,8 @@ func (cl *clients) sendShareRequest(now sim.Time, m *memberState, b nodeID, acks
 	s := &m.share.sessions[b]
 	s.sentAcks, *acks, s.isFetch = *acks, s.sentAcks[:0], isFetch
 	if !s.isOpen {
-		if s.sentAcks = s.sentAcks[:0]; !isFetch {
+		s.sentAcks = s.sentAcks[:0]
+		if !isFetch {
 			return
 		}
 	}
@@ -182,7 +183,8 @@ func (cl *clients) finishSharePoll(now sim.Time, i memberID) {
 	if !c.isFlushing {
 		cl.forwardPolledRecords(now, i)
 	}
-	if c.isFlushing = len(m.forwardedRecords) > 0 || m.hasForwardingFailed; c.isFlushing {
+	c.isFlushing = len(m.forwardedRecords) > 0 || m.hasForwardingFailed
+	if c.isFlushing {
 		cl.cluster.setActivity(now, m, blockedByProducer)
 		return
 	}
@@ -191,7 +193,8 @@ func (cl *clients) finishSharePoll(now sim.Time, i memberID) {
 	for k := range count {
 		r := &c.records[k]
 		r.IsRelease = m.polledRecords[k].result == attemptRetryInPlace
-		if s := &c.sessions[r.broker]; count < len(c.records) { // The next poll needs no fetch (ShareConsumerImpl.collect).
+		s := &c.sessions[r.broker]
+		if count < len(c.records) { // The next poll needs no fetch (ShareConsumerImpl.collect).
 			s.acksToSend = append(s.acksToSend, r.shareAck)
 		} else {
 			s.acksForFetch = append(s.acksForFetch, r.shareAck)
@@ -209,7 +212,8 @@ func (cl *clients) countProcessedShareRecords(now sim.Time, i memberID) {
 	m.workBeforeCurrentPoll = m.processingTotalsAt(now)
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
-		if at := m.processingStart.Add(r.finishDelay); at <= now && r.result != attemptRetryInPlace && r.result != attemptSkipped {
+		at := m.processingStart.Add(r.finishDelay)
+		if at <= now && r.result != attemptRetryInPlace && r.result != attemptSkipped {
 			if r.result == attemptDeadLettered {
 				cl.countDeadLetter(m, r)
 			}

@@ -57,7 +57,8 @@ func (cl *clients) startTaskFlush(now sim.Time, i memberID) bool {
 		o := &m.ownedPartitions[k]
 		isDirty := o.processedOffset >= 0 && o.processedOffset != o.committedOffset
 		// A real thread takes turns among the tasks with buffered records (TaskExecutor.process), so those count too.
-		if hasProcessed = hasProcessed || isDirty; isDirty || o.bufferedChunkCount > 0 {
+		hasProcessed = hasProcessed || isDirty
+		if isDirty || o.bufferedChunkCount > 0 {
 			m.flush.pendingTasks = append(m.flush.pendingTasks, o.groupPartitionIndex)
 		}
 	}

@@ -54,7 +54,8 @@ func (w *groupWaits) readStatus(i memberID, o *ownedPartition, b nodeID) partiti
 func (c *cluster) noteRetry(i memberID, o *ownedPartition, offset kafka.Offset, at sim.Time) {
 	now, w := c.engine.Now(), &c.consumers.groups[c.consumers.members[i].groupIndex].waits
 	p := &w.partitions[o.groupPartitionIndex]
-	if p.retryAt = at; at <= now {
+	p.retryAt = at
+	if at <= now {
 		p.retriedTo = offset + 1
 	}
 	status := w.readStatus(i, o, p.status.broker)
@@ -197,7 +198,8 @@ func (s *groupCensus) fetchBlocker(m *memberState, o *ownedPartition) wait.Event
 	case outage != stageNone && leader.highWatermark <= s.cluster.processedOffset(g, o.groupPartitionIndex):
 		return outage.event() // A new leader's high watermark can be below records that were readable.
 	}
-	if stage := s.net.fetchPathOf(m.node, b).stages.valueAt(s.now); stage == stageThrottled || stage == stageDeadConnection {
+	stage := s.net.fetchPathOf(m.node, b).stages.valueAt(s.now)
+	if stage == stageThrottled || stage == stageDeadConnection {
 		return stage.event()
 	}
 	if isRetrying {

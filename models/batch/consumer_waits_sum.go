@@ -21,7 +21,8 @@ func (c *cluster) hasOldBacklog(now sim.Time, group int, k groupPartitionID, lea
 	if c.consumers.members[c.topology.groups[group].firstMember].isExactlyOnce() {
 		offset = min(offset, g.committedOffsets[k])
 	}
-	if offset = max(offset, leader.log.startOffset); offset >= leader.log.endOffset {
+	offset = max(offset, leader.log.startOffset)
+	if offset >= leader.log.endOffset {
 		return false
 	}
 	e := leader.log.entryAt(leader.log.positionOf(offset, leader.lastLookupPosition))

@@ -43,7 +43,8 @@ func findReadWait(t *testing.T, waits []wait.Wait, metric string, statistic wait
 
 func assertLargestState(t *testing.T, w *wait.Wait, want wait.State) {
 	t.Helper()
-	if got := slices.MaxFunc(w.Parts, func(a, b wait.Part) int { return cmp.Compare(a.Seconds, b.Seconds) }); got.State != want {
+	got := slices.MaxFunc(w.Parts, func(a, b wait.Part) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	if got.State != want {
 		t.Errorf("the largest part of %s is %v, want %v; all parts: %v", w.Metric, got.State, want, w.Parts)
 	}
 }
@@ -275,7 +276,8 @@ func TestRequestsWaitForServicesAndKafka(t *testing.T) {
 	assertBetween(t, "time in services", latency.Parts.Of(wait.Downstream), 0.0209, 0.0211)
 	age := findReadWait(t, waits, "view.age{caller=phones}", 0.5)
 	assertBetween(t, "time of the view in services", age.Parts.Of(wait.Downstream), 0.023, 0.05)
-	if lag := findReadWait(t, waits, "lag.time{group=g}", wait.Max); latency.Service != "store" || lag.Service != "index" {
+	lag := findReadWait(t, waits, "lag.time{group=g}", wait.Max)
+	if latency.Service != "store" || lag.Service != "index" {
 		t.Errorf("requests wait for %q and the group for %q, want store and index", latency.Service, lag.Service)
 	}
 }

@@ -139,7 +139,8 @@ const (
 func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length time.Duration) float64 {
 	units := float64(float64(workPerPartitionSecond*max(0, spec.TotalPartitions()-partitionsInEventCost)) * length.Seconds())
 	for i := range spec.Producers {
-		if p := &spec.Producers[i]; perRange[i] > 1 {
+		p := &spec.Producers[i]
+		if perRange[i] > 1 {
 			units += float64(estimateRecords(spec, p) * splitsPerRecord(spec, p.Topic))
 		}
 	}
@@ -242,7 +243,8 @@ func estimateServiceEvents(spec *scenario.Spec) (events float64) {
 	for i := range spec.Producers {
 		records := estimateRecords(spec, &spec.Producers[i])
 		for g := range spec.Groups {
-			if calls := spec.Groups[g].Processing.Calls; slices.Contains(spec.Groups[g].Topics, spec.Producers[i].Topic) {
+			calls := spec.Groups[g].Processing.Calls
+			if slices.Contains(spec.Groups[g].Topics, spec.Producers[i].Topic) {
 				for _, to := range calls {
 					events += records * count(to)
 				}

@@ -107,7 +107,8 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 		return check.Sub(kill)
 	}
 	for kill := simTime(0); kill < simTime(8*time.Second); kill = kill.Add(777 * time.Millisecond) {
-		if d := (fence(kill.Add(18*time.Second)) - fence(kill)).Abs(); d > time.Millisecond && d != 1125*time.Millisecond {
+		d := (fence(kill.Add(18*time.Second)) - fence(kill)).Abs()
+		if d > time.Millisecond && d != 1125*time.Millisecond {
 			t.Errorf("two kills 18 s apart are fenced after times that differ by %v", d)
 		}
 	}

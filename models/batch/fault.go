@@ -43,7 +43,8 @@ type faultProgress struct {
 func (s *faultState) slowdownFactor(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
 	factor, latest := 1.0, time.Duration(-1)
 	for i := range s.progressByFault {
-		if a, f := &s.progressByFault[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.affectedNodes, b) {
+		a, f := &s.progressByFault[i], &spec.Faults[i]
+		if f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.affectedNodes, b) {
 			factor, latest = f.Factor, f.At
 		}
 	}
@@ -384,7 +385,8 @@ func (inj *injector) onConnectivityChanged(now sim.Time) {
 		inj.updateIsolatedVoters(now, &inj.cluster.controlPlane.controllers[i])
 	}
 	for b := range nodeID(inj.topology.brokerCount) {
-		if active := inj.cluster.controllersOf(b).activeController; active >= 0 && !inj.net.canReach(b, active) && inj.net.processes[b].up {
+		active := inj.cluster.controllersOf(b).activeController
+		if active >= 0 && !inj.net.canReach(b, active) && inj.net.processes[b].up {
 			if br := &inj.net.brokers[b]; !br.metadataStalled {
 				br.metadataStalled, br.metadataStalledAt = true, now
 			}

@@ -67,7 +67,8 @@ func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Du
 	for checkpoint := first; checkpoint.WrittenAt <= now.Sub(0); checkpoint = checkpoint.After(interval) {
 		at := sim.Time(checkpoint.ReadAt)
 		for ; len(commits) > 0 && inj.cluster.batches[commits[0].batch].firstAppendAt <= at; commits = commits[1:] {
-			if c := inj.cluster.batches[commits[0].batch].offsetCommitIndex; c >= 0 && int(inj.cluster.consumers.offsetsTopicRecords[c].groupIndex) == group {
+			c := inj.cluster.batches[commits[0].batch].offsetCommitIndex
+			if c >= 0 && int(inj.cluster.consumers.offsetsTopicRecords[c].groupIndex) == group {
 				for _, o := range inj.cluster.consumers.offsetsTopicRecords[c].offsets {
 					committed[o.groupPartitionIndex] = o.offset
 				}

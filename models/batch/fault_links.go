@@ -23,7 +23,8 @@ func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a 
 		inj.warnFaultSkipped(i, f, reason)
 		return
 	}
-	if a.linkIndexes = inj.linksBetween(sides); len(a.linkIndexes) == 0 {
+	a.linkIndexes = inj.linksBetween(sides)
+	if len(a.linkIndexes) == 0 {
 		inj.warnFaultSkipped(i, f, "there is no connection between its two sides; clients connect only to brokers")
 		return
 	}
@@ -64,7 +65,8 @@ func (inj *injector) linksBetween(sides [2]networkFaultSide) (links []int) {
 // node. A fault with a single target has all other nodes that connect to that target's clusters on its second side.
 func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (sides [2]networkFaultSide, reason string) {
 	if len(f.Between[0]) > 0 {
-		if sides[0], reason = inj.resolveNetworkFaultSide(now, f, f.TargetsOnSide(0)); reason == "" {
+		sides[0], reason = inj.resolveNetworkFaultSide(now, f, f.TargetsOnSide(0))
+		if reason == "" {
 			sides[1], reason = inj.resolveNetworkFaultSide(now, f, f.TargetsOnSide(1))
 		}
 		return sides, reason
@@ -75,7 +77,8 @@ func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (
 		return !slices.ContainsFunc(sides[0].nodes, func(n nodeID) bool { return inj.topology.clusterOf(n) == c })
 	})
 	for n := range nodeID(inj.topology.nodeCount) {
-		if _, named := slices.BinarySearch(sides[0].nodes, n); !named && slices.ContainsFunc(affected, inj.topology.nodes[n].connectsTo) {
+		_, named := slices.BinarySearch(sides[0].nodes, n)
+		if !named && slices.ContainsFunc(affected, inj.topology.nodes[n].connectsTo) {
 			sides[1].nodes = append(sides[1].nodes, n)
 		}
 	}
@@ -115,7 +118,8 @@ func (inj *injector) resolveNetworkFaultTarget(now sim.Time, f *scenario.Fault, 
 			}
 		}
 	case scenario.TargetCluster:
-		if named, reason = inj.resolveTarget(f, t); len(f.Between[0]) > 0 {
+		named, reason = inj.resolveTarget(f, t)
+		if len(f.Between[0]) > 0 {
 			named = append(named, inj.remoteClientsIn(t.Cluster)...)
 		}
 	case scenario.TargetService:

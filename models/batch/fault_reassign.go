@@ -62,14 +62,16 @@ func (inj *injector) addReplicaTransfer(now sim.Time, m replicaTransfer, task ta
 	m.reassignmentStatsIndex = len(inj.faults.operationStats.Reassignments)
 	inj.faults.operationStats.Reassignments = append(inj.faults.operationStats.Reassignments, task)
 	for p := range inj.topology.partitions {
-		if id := kafka.PartitionID(p); m.replacedBroker < 0 && m.newAssignments[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0 {
+		id := kafka.PartitionID(p)
+		if m.replacedBroker < 0 && m.newAssignments[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0 {
 			m.pendingPartitions = append(m.pendingPartitions, id)
 			if m.limiter != nil {
 				m.limiter.Add(p, m.oldAssignments[p], m.newAssignments[p])
 			}
 		}
 	}
-	if inj.faults.replicaTransfers = append(inj.faults.replicaTransfers, m); len(inj.faults.replicaTransfers) == 1 {
+	inj.faults.replicaTransfers = append(inj.faults.replicaTransfers, m)
+	if len(inj.faults.replicaTransfers) == 1 {
 		inj.engine.Schedule(now, evReassignmentPoll, 0, 0)
 	}
 }
@@ -100,7 +102,8 @@ func (inj *injector) pollReplicaTransfers(now sim.Time) {
 // finishReplicaTransfer stores the end time of a reassignment or broker replacement. For
 // remove_broker, it also stops the emptied broker.
 func (inj *injector) finishReplicaTransfer(now sim.Time, m *replicaTransfer) {
-	if inj.faults.operationStats.Reassignments[m.reassignmentStatsIndex].FinishedAt = timeSinceScenarioStart(now); m.faultIndex < 0 {
+	inj.faults.operationStats.Reassignments[m.reassignmentStatsIndex].FinishedAt = timeSinceScenarioStart(now)
+	if m.faultIndex < 0 {
 		return
 	}
 	inj.logInjectedFault(now, m.faultIndex, max(m.replacedBroker, nodeID(eventlog.NoIndex)), false)
@@ -124,7 +127,8 @@ func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earli
 	}) {
 		return
 	}
-	if m.started = true; m.limiter == nil {
+	m.started = true
+	if m.limiter == nil {
 		inj.submitMoves(now, m, m.pendingPartitions)
 	}
 	inj.submitNextMoves(now, m)
@@ -138,7 +142,8 @@ func (inj *injector) removeMovedPartitions(m *replicaTransfer) {
 		if !m.isMovingByPartition[p] || latest.IsReassigning() || c.committedPartitionStates[p].PartitionEpoch != latest.PartitionEpoch {
 			return false
 		}
-		if m.isMovingByPartition[p] = false; m.limiter != nil {
+		m.isMovingByPartition[p] = false
+		if m.limiter != nil {
 			m.limiter.Finish(int(p))
 		}
 		return true
@@ -242,7 +247,8 @@ func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 	case m.replacedBroker == rep.broker:
 		return throttledFollower
 	case m.replacedBroker >= 0:
-		if r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker)); r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(inj.cluster.replicas[r].indexInAssignment) {
+		r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker))
+		if r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(inj.cluster.replicas[r].indexInAssignment) {
 			return throttledLeader
 		}
 	case m.newAssignments[p] == nil:

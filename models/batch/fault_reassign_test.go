@@ -61,7 +61,8 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 		assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 0.75*c.seconds, 1.25*c.seconds)
 		assertBetween(t, "under_replicated.time", o.metricValue("under_replicated.time"), 0, 0)
 		for p := range kafka.PartitionID(4) {
-			if replicas, logs := replicaPlacement(&s.runner.world, p); !slices.Equal(replicas, c.to) || !slices.Equal(logs, c.to) {
+			replicas, logs := replicaPlacement(&s.runner.world, p)
+			if !slices.Equal(replicas, c.to) || !slices.Equal(logs, c.to) {
 				t.Errorf("partition %d is on %v, and its logs on %v", p, replicas, logs)
 			}
 		}
@@ -85,7 +86,8 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 	w, usesBroker5 := &s.runner.world, false
 	for p := range kafka.PartitionID(4) {
 		replicas, _ := replicaPlacement(w, p)
-		if usesBroker5 = usesBroker5 || slices.Contains(replicas, 5); len(replicas) != 2 || slices.Contains(replicas, 1) {
+		usesBroker5 = usesBroker5 || slices.Contains(replicas, 5)
+		if len(replicas) != 2 || slices.Contains(replicas, 1) {
 			t.Errorf("partition %d is on %v", p, replicas)
 		}
 	}

@@ -78,7 +78,8 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 	case s.currentNode < 0 && slices.Contains(inj.faults.removedBrokers, a.affectedNodes[s.nextNodeIndex]):
 		s.nextNodeIndex++
 	case s.currentNode < 0:
-		if b := a.affectedNodes[s.nextNodeIndex]; inj.net.processes[b].paused || inj.net.brokers[b].state != brokerRunning {
+		b := a.affectedNodes[s.nextNodeIndex]
+		if inj.net.processes[b].paused || inj.net.brokers[b].state != brokerRunning {
 			break // Wait for the next broker to recover, because it is paused or not running.
 		}
 		s.currentNode = a.affectedNodes[s.nextNodeIndex]
@@ -173,7 +174,8 @@ func (inj *injector) rescheduleConnectTask(now sim.Time, f *scenario.Fault, n no
 	i := inj.memberOf(n)
 	if g := inj.groupSpecOf(i); g.CanReassignConnectTasks() {
 		restartAt := &inj.faults.connectTaskRestartByGroup[inj.cluster.consumers.members[i].groupIndex]
-		if *restartAt = g.ConnectTaskRestartTime(f, now.Sub(0), *restartAt); *restartAt != scenario.Forever {
+		*restartAt = g.ConnectTaskRestartTime(f, now.Sub(0), *restartAt)
+		if *restartAt != scenario.Forever {
 			inj.engine.Schedule(sim.Time(*restartAt), evStartOrStopScaledMember, n, 0)
 		}
 	}

@@ -26,7 +26,8 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 	case scenario.TargetGroupMember:
 		nodes = inj.resolveMemberTarget(t)
 	case scenario.TargetProducer, scenario.TargetRack:
-		if nodes = inj.resolveProducerOrRackTarget(f, t); len(nodes) == 0 {
+		nodes = inj.resolveProducerOrRackTarget(f, t)
+		if len(nodes) == 0 {
 			return nil, "no broker is in that rack"
 		}
 	case scenario.TargetRandomBroker:
@@ -86,7 +87,8 @@ func (inj *injector) membersOfTargetedClusters(t *scenario.Target) (nodes []node
 func (inj *injector) resolveProducerOrRackTarget(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
 	if t.Kind == scenario.TargetProducer {
 		for i := range inj.topology.producers {
-			if p := &inj.topology.producers[i]; p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instanceIndex+1) {
+			p := &inj.topology.producers[i]
+			if p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instanceIndex+1) {
 				nodes = append(nodes, nodeID(inj.topology.firstProducerNode+i))
 			}
 		}
@@ -120,7 +122,8 @@ func (inj *injector) resolveReplicaTarget(t *scenario.Target, kind scenario.Faul
 		return inj.filterRunningNodes(inj.choose(t, nodeID(inj.cluster.replicaAssignments[p][s.Leader])-1), kind)
 	}
 	for i, id := range inj.cluster.replicaAssignments[p] {
-		if b := nodeID(id) - 1; kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
+		b := nodeID(id) - 1
+		if kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
 			return inj.choose(t, b), ""
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // takes down.
 func (inj *injector) crashClientsInZone(now sim.Time, fault int32) {
 	for i := range inj.cluster.producers {
-		if o := inj.clients.zoneOutageOfProducer(now, producerID(i)); o != nil && o.FaultIndex == int(fault) && !inj.cluster.producers[i].down {
+		o := inj.clients.zoneOutageOfProducer(now, producerID(i))
+		if o != nil && o.FaultIndex == int(fault) && !inj.cluster.producers[i].down {
 			inj.logInjectedFault(now, fault, inj.producerNode(producerID(i)), true)
 			inj.clients.crashProducer(now, producerID(i))
 			inj.clients.postponeProducerStart(now, producerID(i))
@@ -104,7 +105,8 @@ func (cl *clients) replacementProducer(now sim.Time, i producerID) producerID {
 	first := int(i) - info.instanceIndex
 	instances := cl.cluster.producers[first : first+cl.topology.spec.Producers[info.specIndex].Instances]
 	for range instances {
-		if dead.lastReplacement = (dead.lastReplacement + 1) % len(instances); !instances[dead.lastReplacement].down {
+		dead.lastReplacement = (dead.lastReplacement + 1) % len(instances)
+		if !instances[dead.lastReplacement].down {
 			return producerID(first + dead.lastReplacement)
 		}
 	}

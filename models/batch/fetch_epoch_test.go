@@ -22,7 +22,8 @@ func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
 			partition: 0, replica: id, fromOffset: before.LogEnd + 5,
 			leaderEpoch: epoch, lastFetchedEpoch: follower.log.lastEpoch(),
 		}
-		if at := w.servers.updateFollowerFetchState(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p); !at || p.errorCode != code {
+		at := w.servers.updateFollowerFetchState(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p)
+		if !at || p.errorCode != code {
 			t.Errorf("epoch %d: code %d, at once %v; want code %d at once", epoch, p.errorCode, at, code)
 		}
 		if leader.leaderState.Followers[index] != before {

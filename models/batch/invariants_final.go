@@ -68,7 +68,8 @@ func (w *world) checkMessageLeaks() {
 			calls++
 		}
 	}
-	if allocated := len(w.cluster.consumers.coordinatorCalls) - len(w.cluster.consumers.freeCoordinatorCallIDs); allocated != calls {
+	allocated := len(w.cluster.consumers.coordinatorCalls) - len(w.cluster.consumers.freeCoordinatorCallIDs)
+	if allocated != calls {
 		w.failInvariant("%d group calls are in use for %d group messages", allocated, calls)
 	}
 }

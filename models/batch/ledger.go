@@ -154,7 +154,8 @@ func (w *world) verdictOutsideLog(x *finalPlace, missing uint32) verdict {
 func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 	base := w.topology.partitions[p].firstReplica
 	if s := &w.cluster.controlPlane.committedPartitionStates[p]; s.Leader != kafka.NoReplica {
-		if lead := &w.cluster.replicas[base+int(s.Leader)]; w.net.processes[lead.broker].up && w.net.isServing(lead.broker) {
+		lead := &w.cluster.replicas[base+int(s.Leader)]
+		if w.net.processes[lead.broker].up && w.net.isServing(lead.broker) {
 			return &lead.log
 		}
 	}

@@ -153,7 +153,8 @@ func (f *extraCopyFinder) reportJoin(id recordID) {
 	if slices.Contains(f.entries, entry) {
 		return
 	}
-	if i := slices.IndexFunc(f.entries, func(e topicEntry) bool { return e.send == entry.send && e.output == entry.output }); i >= 0 {
+	i := slices.IndexFunc(f.entries, func(e topicEntry) bool { return e.send == entry.send && e.output == entry.output })
+	if i >= 0 {
 		f.report(id, 1, f.topology.causeOfJoin(f.cluster.records[id].first, f.entries[i].inflow, entry.inflow))
 	}
 	f.entries = append(f.entries, entry)

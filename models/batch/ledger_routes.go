@@ -73,7 +73,8 @@ func (w *world) hasSurvivingOutput(original recordID, scenarioGroup int) bool {
 		if int(w.cluster.lineage.links[id].group) != scenarioGroup || x.batch == noBatch {
 			continue
 		}
-		if b, v := &w.cluster.batches[x.batch], w.verdictInTopic(x); b.outcome == batchAcked && !b.aborted && !w.isDestroyed(x, &v) {
+		b, v := &w.cluster.batches[x.batch], w.verdictInTopic(x)
+		if b.outcome == batchAcked && !b.aborted && !w.isDestroyed(x, &v) {
 			return true
 		}
 	}

@@ -14,7 +14,8 @@ func (c *cluster) countSupersededRecord(group int, partition groupPartitionID, b
 	}
 	r.processedByGroupMask |= bit
 	c.metrics.consumptionBySubscription[g.partitions[partition].subscriptionIndex].superseded++
-	if mask := c.topology.topics[c.topology.partitions[b.partition].topicIndex].subscriberGroupMask; !c.compaction.hasRunEnded && r.processedByGroupMask&mask == mask && c.topology.producers[b.producer].member < 0 {
+	mask := c.topology.topics[c.topology.partitions[b.partition].topicIndex].subscriberGroupMask
+	if !c.compaction.hasRunEnded && r.processedByGroupMask&mask == mask && c.topology.producers[b.producer].member < 0 {
 		c.metrics.timeSeries.countDeliveredRecords(singleTime(c.engine.Now()))
 	}
 	if c.topology.spec.Groups[group].Writer != nil { // Like a dead letter, the record needs no forwarded copy.

@@ -127,7 +127,8 @@ func (p *topology) dropsDuplicate(group int, cause duplicateCause) bool {
 // countDuplicates counts records that a group has processed before, and reports whether the group dropped them.
 func (c *cluster) countDuplicates(group int, p *polledRecord, cause duplicateCause) (isDropped bool) {
 	g, n := &c.topology.groups[group], float64(p.count)
-	if isDropped = p.isDropped || c.topology.dropsDuplicate(group, cause); !isDropped {
+	isDropped = p.isDropped || c.topology.dropsDuplicate(group, cause)
+	if !isDropped {
 		counts := &c.metrics.consumptionBySubscription[g.partitions[p.groupPartitionIndex].subscriptionIndex]
 		counts.duplicated += int64(p.count)
 		// The copies of a producer have no place of their own, so their way names the group that reads them.

@@ -122,7 +122,8 @@ func TestExtraCopyCountsOnceAndEndsAtGroupThatDeduplicates(t *testing.T) {
 		r.check(setting+": created copies", r.step(0, scenario.GroupStep, 0).Duplicated, repeated)
 		r.check(setting+": dropped copies", r.step(0, scenario.GroupStep, 1).Deduplicated, (1-passedOn)*repeated)
 		r.check(setting+": delivered records", r.metricValue("records.delivered"), r.metricValue("records.generated"))
-		if r.checkOnlyWay("records.duplicated.produced", way.ConsumerCrash, "first"); passedOn > 0 {
+		r.checkOnlyWay("records.duplicated.produced", way.ConsumerCrash, "first")
+		if passedOn > 0 {
 			r.checkOnlyWay("records.duplicated.consumed{group=last}", way.ConsumerCrash, "first")
 		}
 	}

@@ -44,7 +44,8 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 		if n := o.metricValue("rebalances"); n > 0 != c.leaves {
 			t.Errorf("%s: %g rebalances", name, n)
 		}
-		if warns := strings.Contains(strings.Join(spec.AmbiguityWarnings(), "\n"), "max.poll.interval.ms"); warns != c.warns {
+		warns := strings.Contains(strings.Join(spec.AmbiguityWarnings(), "\n"), "max.poll.interval.ms")
+		if warns != c.warns {
 			t.Errorf("%s: warnings %q", name, spec.AmbiguityWarnings())
 		}
 		if !c.leaves {

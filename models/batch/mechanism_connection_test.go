@@ -97,7 +97,8 @@ func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 			read := kafka.Offset(0)
 			resumeDelay := time.Duration(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if done := w.cluster.consumers.groups[0].processedOffsets[0]; e.At < simTime(37*time.Second) {
+				done := w.cluster.consumers.groups[0].processedOffsets[0]
+				if e.At < simTime(37*time.Second) {
 					read = done
 				} else if resumeDelay == 0 && done > read {
 					resumeDelay = scenarioTime(e.At) - 38*time.Second

@@ -193,7 +193,8 @@ func TestFetchTimeoutDependsOnClient(t *testing.T) {
 		s.runWithHooks(0, func(w *world, _ *sim.Event) {
 			wasInFlight = w.cluster.consumers.members[0].fetchStateByBroker[0].inFlight
 		}, func(w *world, e *sim.Event) {
-			if r := &w.cluster.consumers.members[0].fetchStateByBroker[0]; e.Kind == evConsumerFetchTimeout && wasInFlight && !r.inFlight {
+			r := &w.cluster.consumers.members[0].fetchStateByBroker[0]
+			if e.Kind == evConsumerFetchTimeout && wasInFlight && !r.inFlight {
 				waited = e.At.Sub(r.sentAt)
 			}
 		})

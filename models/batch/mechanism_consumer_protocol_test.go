@@ -75,7 +75,8 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 		for i := range runCountForTestMode(10) {
 			dead := false
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if coordinator := w.cluster.consumers.groups[0].coordinator; !dead && e.At > simTime(5*time.Second) && coordinator >= 0 {
+				coordinator := w.cluster.consumers.groups[0].coordinator
+				if !dead && e.At > simTime(5*time.Second) && coordinator >= 0 {
 					dead = true
 					w.injector.injectFault(e.At, &scenario.Fault{Kind: scenario.BrokerCrash}, coordinator)
 				}
@@ -111,7 +112,8 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			// Expect a pause of at most two 5 s heartbeat intervals, because a moving partition
 			// waits for one heartbeat of its old owner and one of its new owner.
 			assertBetween(t, c[0]+" rebalance.pause", o.metricValue("rebalance.pause"), 0.1, 10.2)
-			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") + o.metricValue("records.in_flight_at_end"); n != 0 {
+			n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") + o.metricValue("records.in_flight_at_end")
+			if n != 0 {
 				t.Errorf("%v, replication %d: %g records are not processed once", c, i, n)
 			}
 		}

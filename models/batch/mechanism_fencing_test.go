@@ -148,7 +148,8 @@ func TestAvailabilityExcludesTimeBeforeScenarioStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o := findObservation(t, &rep, "produce.availability"); !(o.Numerator >= 0 && o.Numerator <= 0.9*o.Denominator) {
+		o := findObservation(t, &rep, "produce.availability")
+		if !(o.Numerator >= 0 && o.Numerator <= 0.9*o.Denominator) {
 			t.Errorf("writes were possible for %v of %v", o.Numerator, o.Denominator)
 		}
 	}

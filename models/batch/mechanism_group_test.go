@@ -206,7 +206,8 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 			return
 		}
 		lag, _ := w.cluster.currentLag(e.At, 0)
-		if peak = max(peak, lag); lag > 20 {
+		peak = max(peak, lag)
+		if lag > 20 {
 			drained = scenarioTime(e.At)
 		}
 	})
@@ -240,7 +241,8 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 			if e.At < simTime(3*time.Second) {
 				first = int32(w.cluster.consumers.groups[0].coordinator)
 			}
-			if m := arrivingMessage(w, e, msgOffsetCommitReply); m != nil && groups.GroupError(m.errorCode) == groups.NoGroupError {
+			m := arrivingMessage(w, e, msgOffsetCommitReply)
+			if m != nil && groups.GroupError(m.errorCode) == groups.NoGroupError {
 				gap, last = max(gap, e.At.Sub(last)), e.At
 			}
 		}, func(*world, *sim.Event) {})
@@ -276,7 +278,8 @@ func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 			if e.At < simTime(3*time.Second) {
 				coordinator = w.cluster.consumers.groups[0].coordinator
 			}
-			if m := arrivingMessage(w, e, msgOffsetCommitReply); m != nil && rejectedAt == 0 && groups.GroupError(m.errorCode) == groups.CoordinatorNotAvailable {
+			m := arrivingMessage(w, e, msgOffsetCommitReply)
+			if m != nil && rejectedAt == 0 && groups.GroupError(m.errorCode) == groups.CoordinatorNotAvailable {
 				rejectedAt = e.At
 			}
 		}, func(*world, *sim.Event) {})

@@ -60,7 +60,8 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 		}.newRunner(t)
 		var hw kafka.Offset
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
-			if leader := replicaAt(w, 0, 1); e.At < simTime(4*time.Second) {
+			leader := replicaAt(w, 0, 1)
+			if e.At < simTime(4*time.Second) {
 				hw = leader.highWatermark
 			} else if leader.highWatermark != hw {
 				t.Fatalf("the high watermark moved from %d to %d", hw, leader.highWatermark)
@@ -208,7 +209,8 @@ func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 		count := map[producer.ProduceError]int{}
 		var hw kafka.Offset
 		s.runWithHooks(i, func(w *world, e *sim.Event) {
-			if m := arrivingMessage(w, e, msgProduceReply); m != nil && e.At > simTime(3*time.Second) && int(m.acks) != 1 {
+			m := arrivingMessage(w, e, msgProduceReply)
+			if m != nil && e.At > simTime(3*time.Second) && int(m.acks) != 1 {
 				count[producer.ProduceError(m.partitions[0].errorCode)]++
 			}
 		}, func(w *world, e *sim.Event) {

@@ -166,7 +166,8 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 		if truncated == 0 || fetches == 0 {
 			continue
 		}
-		if wait := fetches.Sub(truncated).Seconds(); slept {
+		wait := fetches.Sub(truncated).Seconds()
+		if slept {
 			again++
 			assertBetween(t, "from a truncation after a back-off to the next fetch", wait, 1, 1.01)
 		} else {

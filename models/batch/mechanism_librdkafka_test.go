@@ -65,7 +65,8 @@ func TestLibrdkafkaSendsOnePartitionPerRequest(t *testing.T) {
 			topicsYAML: "  - {name: events, partitions: 12, replication_factor: 3}\n", duration: "2 s",
 			producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, keys: {count: 1000}, client: " + client + "}\n",
 		}.newRunner(t).runWithHooks(0, func(w *world, e *sim.Event) {
-			if m := arrivingMessage(w, e, msgProduce); m != nil && m.partitions[0].partition != m.partitions[len(m.partitions)-1].partition {
+			m := arrivingMessage(w, e, msgProduce)
+			if m != nil && m.partitions[0].partition != m.partitions[len(m.partitions)-1].partition {
 				isMixed = true
 			}
 		}, func(*world, *sim.Event) {})

@@ -72,7 +72,8 @@ func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
 	} {
 		for _, between := range []string{"[[" + target + "], [broker 1]]", "[[broker 1, broker 2], [" + target + "]]"} {
 			got := strings.Join(affectedClientsAt(t, "  - {at: 1 s, kind: partition, between: "+between+"}\n", 2*time.Second), " ")
-			if got = strings.ReplaceAll(got, "=cut", ""); got != want {
+			got = strings.ReplaceAll(got, "=cut", "")
+			if got != want {
 				t.Errorf("%s cuts off %q, want %q", between, got, want)
 			}
 		}

@@ -281,7 +281,8 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 		}.newRunner(t)
 		last := sim.Time(0)
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
-			if h := &w.net.machines.jvmHeaps[0]; h.pauseEnd != last && e.At > simTime(time.Second) && e.At < simTime(60*time.Second) {
+			h := &w.net.machines.jvmHeaps[0]
+			if h.pauseEnd != last && e.At > simTime(time.Second) && e.At < simTime(60*time.Second) {
 				last = h.pauseEnd
 				pausedFor += h.pauseEnd.Sub(h.pauseStart)
 			}

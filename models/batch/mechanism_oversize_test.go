@@ -16,7 +16,8 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 		duration:      "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
-	if got, all := o.metricValue("records.delivered"), o.metricValue("records.generated"); got != all || all < 9000 {
+	got, all := o.metricValue("records.delivered"), o.metricValue("records.generated")
+	if got != all || all < 9000 {
 		t.Errorf("%v of %v records were delivered", got, all)
 	}
 	split, largest := 0, int32(0)

@@ -119,7 +119,8 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 		if began != ended {
 			t.Errorf("replication %d: it ended at %v and began at %v", i, scenarioTime(ended), scenarioTime(began))
 		}
-		if n := o.metricValue("records.duplicated.consumed") + o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
+		n := o.metricValue("records.duplicated.consumed") + o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end")
+		if n != 0 {
 			t.Errorf("replication %d: %g records were read twice, skipped, or not at all", i, n)
 		}
 	}

@@ -124,7 +124,8 @@ func (c *cluster) oldEntryCount(now sim.Time, rep *replica) int {
 	for i := range replicas {
 		// A log that ends earlier is left out, because a replica that is down would otherwise stop all merging.
 		log := &replicas[i].log
-		if durable := c.durableEntryCount(&replicas[i]); n > 0 && durable < len(log.entries) && log.endOffset > entries[n-1].baseOffset {
+		durable := c.durableEntryCount(&replicas[i])
+		if n > 0 && durable < len(log.entries) && log.endOffset > entries[n-1].baseOffset {
 			n = min(n, int(rep.log.positionOf(max(log.entries[durable].baseOffset, rep.log.startOffset), 0)))
 		}
 	}
@@ -217,7 +218,8 @@ func (c *cluster) mergeWindow(rep *replica, from, to int) bool {
 	m.survivors = m.survivors[:0]
 	for _, e := range rep.log.entries[from:to] {
 		author := c.authorOf(&c.batches[e.batch])
-		if i := slices.IndexFunc(m.survivors, func(id batchID) bool { return c.authorOf(&c.batches[id]) == author }); i >= 0 {
+		i := slices.IndexFunc(m.survivors, func(id batchID) bool { return c.authorOf(&c.batches[id]) == author })
+		if i >= 0 {
 			c.absorb(m.survivors[i], e.batch)
 		} else {
 			m.survivors = append(m.survivors, e.batch)
@@ -236,7 +238,8 @@ func (c *cluster) mergeWindow(rep *replica, from, to int) bool {
 	}
 	replicas := c.replicasOf(rep.partition)
 	for i := range replicas {
-		if log := &replicas[i].log; m.uses[first.batch].holders&(1<<i) != 0 {
+		log := &replicas[i].log
+		if m.uses[first.batch].holders&(1<<i) != 0 {
 			c.rewriteWindow(log.entries[log.positionOf(first.baseOffset, int64(from)):][:to-from])
 		}
 	}

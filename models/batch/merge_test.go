@@ -251,7 +251,8 @@ func TestMergingInRandomScenarios(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if want := plain.run(0); want.result.Fingerprint == got.Fingerprint && recordCounts(got)["records.lost.retention"] == 0 {
+			want := plain.run(0)
+			if want.result.Fingerprint == got.Fingerprint && recordCounts(got)["records.lost.retention"] == 0 {
 				same++
 				assertSameCounts(t, want.result, got)
 			}
@@ -274,7 +275,8 @@ func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if first := merging.run(0).result; !reflect.DeepEqual(recorded.Ways, first.Ways) || recorded.Fingerprint != first.Fingerprint {
+	first := merging.run(0).result
+	if !reflect.DeepEqual(recorded.Ways, first.Ways) || recorded.Fingerprint != first.Fingerprint {
 		t.Errorf("the recorded run differs from the first: %v and %v", recorded.Ways, first.Ways)
 	}
 	if !slices.ContainsFunc(got.Records, func(r eventlog.Record) bool { return r.Outcome == eventlog.LostAcked }) {

@@ -77,7 +77,8 @@ func (c *cluster) unpack(rep *replica, offset kafka.Offset, count int64) {
 	}
 	for u := nextToAppend(authors); u != nil && count > 0; u = nextToAppend(authors) {
 		id := c.takeBatches(u, u.taken+1)
-		if parts, end = append(parts, id), end+kafka.Offset(c.batches[id].recordCount); end > offset {
+		parts, end = append(parts, id), end+kafka.Offset(c.batches[id].recordCount)
+		if end > offset {
 			count--
 		}
 	}
@@ -165,7 +166,8 @@ func (c *cluster) takeWindow(parts []batchID, authors []unpacker, before sim.Tim
 func (c *cluster) takeBatches(u *unpacker, to int32) batchID {
 	whole, from := &u.whole, u.taken
 	id, commit := u.id, whole.offsetCommitIndex // The last part keeps the ID, because it holds the offset commits and ends a log as the whole did.
-	if u.taken = to; to < whole.mergedCount {
+	u.taken = to
+	if to < whole.mergedCount {
 		id, commit = c.allocateBatch(), -1
 	}
 	b, firstIndex := &c.batches[id], u.shareOf(whole.recordCount, from)
@@ -189,7 +191,8 @@ func (c *cluster) takeBatches(u *unpacker, to int32) batchID {
 
 // moveProducerTimes makes the milestones of a batch before its commit later.
 func (t *batchTimes) moveProducerTimes(delay sim.Time) {
-	if t.createdAt += delay; t.committed != 0 {
+	t.createdAt += delay
+	if t.committed != 0 {
 		t.committed -= float32(delay)
 	}
 }

@@ -74,7 +74,8 @@ func flushOf(instance int, appendTimes []time.Duration) Flush {
 	for i, at := range appendTimes[1:] {
 		intervals = append(intervals, at-appendTimes[i])
 	}
-	if slices.Sort(intervals); len(intervals) > 0 {
+	slices.Sort(intervals)
+	if len(intervals) > 0 {
 		f.BatchInterval = intervals[(len(intervals)-1)/2]
 		f.At = max(appendTimes[0], f.At-time.Duration(len(appendTimes)/2)*f.BatchInterval)
 	}

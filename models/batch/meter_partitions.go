@@ -178,7 +178,8 @@ func (m *partitionMeter) onPartitionChange(now sim.Time, change *kafka.MetadataC
 	case kafka.NoElection:
 	}
 	if before.ISR&^change.State.ISR != 0 {
-		if c.isrShrinks++; c.firstISRShrinkAt == 0 {
+		c.isrShrinks++
+		if c.firstISRShrinkAt == 0 {
 			c.firstISRShrinkAt = timeSinceScenarioStart(now)
 		}
 	}
@@ -232,7 +233,8 @@ func (m *partitionMeter) sampleLag(w *world, now sim.Time) {
 			case !hasLeader:
 			case rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)):
 				m.lagDurations[g][groupPartition] += metricSampleInterval
-				if d, longest := m.lagDurations[g][groupPartition], &m.groupImpacts[g][groupPartition].LongestLag; d > longest.length() {
+				d, longest := m.lagDurations[g][groupPartition], &m.groupImpacts[g][groupPartition].LongestLag
+				if d > longest.length() {
 					*longest = Interval{From: timeSinceScenarioStart(now) - d, To: timeSinceScenarioStart(now)}
 				}
 			default:
@@ -346,7 +348,8 @@ func (m *partitionMeter) haveConsumersRecovered(w *world) bool {
 			// incomplete if the consumer is beyond the end of the log, because it has not noticed a
 			// truncation yet.
 			position := w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition))
-			if rep, hasLeader := w.cluster.leaderOf(read.partition); position < m.recoveryTargetOffsets[read.partition] || hasLeader && position > rep.log.endOffset {
+			rep, hasLeader := w.cluster.leaderOf(read.partition)
+			if position < m.recoveryTargetOffsets[read.partition] || hasLeader && position > rep.log.endOffset {
 				return false
 			}
 		}

@@ -117,7 +117,8 @@ type replicationOffsets struct{ appended, replicated, committed kafka.Offset }
 
 // add counts records that passed at the given time. Times outside of the load are ignored.
 func (m *throughputMeter) add(p *Progress, at sim.Time, records int64) {
-	if since, load := at.Sub(sim.Time(prologueDuration)), m.world.topology.spec.Duration; since >= 0 && since < load {
+	since, load := at.Sub(sim.Time(prologueDuration)), m.world.topology.spec.Duration
+	if since >= 0 && since < load {
 		p[since*ProgressIntervalCount/load] += records
 	}
 }

@@ -383,7 +383,8 @@ func (n *network) onMessageArrival(now sim.Time, id msgID) {
 			in = max(in, c.lastReceivedAt)
 			c.lastReceivedAt = in
 		}
-		if n.traceDelay(m, now, in, stageNetwork, m.to); n.isClient(m.from) {
+		n.traceDelay(m, now, in, stageNetwork, m.to)
+		if n.isClient(m.from) {
 			n.traceClientRequest(m, now, in)
 		}
 		if in > now {

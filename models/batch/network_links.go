@@ -66,7 +66,8 @@ func (n *network) canProducersReach(topic int, b nodeID) bool {
 		hasClients := false
 		for node := n.serverCount; int(node) < p.nodeCount; node++ {
 			if p.clusterOf(node) == p.clusterOf(b) {
-				if hasClients = true; n.canReach(node, b) {
+				hasClients = true
+				if n.canReach(node, b) {
 					return true
 				}
 			}

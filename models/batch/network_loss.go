@@ -98,7 +98,8 @@ func (n *network) pathOf(c channel) tcp.Path {
 // addLossyConnection starts to simulate a channel's connection, which replaces any earlier one.
 func (n *network) addLossyConnection(key channel, isOpen bool) *lossyConnection {
 	l := &n.lossyLinks
-	if l.lastID++; l.byChannel == nil {
+	l.lastID++
+	if l.byChannel == nil {
 		l.byChannel, l.busy = map[channel]*lossyConnection{}, map[int64]*lossyConnection{}
 	}
 	c := &lossyConnection{Connection: tcp.New(n.pathOf(key), isOpen, &n.latencyRNGs[key.client]), channel: key, id: l.lastID, eventAt: sim.Never}
@@ -108,7 +109,8 @@ func (n *network) addLossyConnection(key channel, isOpen bool) *lossyConnection 
 
 // reconnect makes later requests on a channel use a new connection, which does not wait for the old one's timeouts.
 func (n *network) reconnect(key channel) {
-	if delete(n.lossyLinks.byChannel, key); n.losesPackets(key.client, key.server) {
+	delete(n.lossyLinks.byChannel, key)
+	if n.losesPackets(key.client, key.server) {
 		n.addLossyConnection(key, false)
 	}
 }
@@ -188,11 +190,13 @@ func (n *network) onTCPStep(now sim.Time, id int64) {
 		}
 		c.inTransit[side] = queue
 	}
-	if c.eventAt = sim.Never; c.isBusy() {
+	c.eventAt = sim.Never
+	if c.isBusy() {
 		n.scheduleTCPStep(c)
 		return
 	}
-	if delete(n.lossyLinks.busy, id); path.Loss == 0 && n.lossyLinks.byChannel[c.channel] == c {
+	delete(n.lossyLinks.busy, id)
+	if path.Loss == 0 && n.lossyLinks.byChannel[c.channel] == c {
 		delete(n.lossyLinks.byChannel, c.channel)
 	}
 }

@@ -135,7 +135,8 @@ func (n *network) sendResponse(now sim.Time, id msgID) {
 		return
 	}
 	sent := n.machines.SpendCPUSendingResponse(b, now, m.bytes, n.tlsCPUTime(b, m), n.drawWakeUpDelay(b, m))
-	if n.traceCPUWork(m, m.from, now); m.kind == msgReplicaFetchReply {
+	n.traceCPUWork(m, m.from, now)
+	if m.kind == msgReplicaFetchReply {
 		n.traceFetchedBytes(m, m.from)
 	}
 	n.transmitResponse(id, sent)

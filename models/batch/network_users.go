@@ -49,7 +49,8 @@ func newUsageMeter(t *topology) usageMeter {
 		u.userByNode[t.firstMemberNode+i] = int32(t.scenarioProducerCount + t.members[i].groupIndex)
 	}
 	for i, p := range t.producers {
-		if u.userByNode[t.firstProducerNode+i] = int32(p.specIndex); p.member >= 0 {
+		u.userByNode[t.firstProducerNode+i] = int32(p.specIndex)
+		if p.member >= 0 {
 			u.userByNode[t.firstProducerNode+i] = u.userByNode[t.firstMemberNode+int(p.member)]
 		}
 	}
@@ -164,7 +165,8 @@ func (n *network) usersDuring(spans spanList) (users []wait.User) {
 	}
 	slices.SortStableFunc(waits[:], func(a, b resourceWait) int { return cmp.Compare(b.time, a.time) })
 	for _, w := range waits {
-		if from, to := spans[0].from, spans.end(); w.broker != noNode && float64(w.time) >= wait.MinUserShare*float64(to-from) {
+		from, to := spans[0].from, spans.end()
+		if w.broker != noNode && float64(w.time) >= wait.MinUserShare*float64(to-from) {
 			users = append(users, n.usersOf(w.broker, w.resource, from, to)...)
 		}
 	}
@@ -180,10 +182,14 @@ func (l spanList) busiestBroker(stages stageSet) (broker nodeID, total time.Dura
 			continue
 		}
 		length := l[i].to.Sub(l[i].from)
-		if total += length; l[i].broker == broker {
+		total += length
+		if l[i].broker == broker {
 			lead += length
-		} else if lead -= length; lead < 0 {
-			broker, lead = l[i].broker, -lead
+		} else {
+			lead -= length
+			if lead < 0 {
+				broker, lead = l[i].broker, -lead
+			}
 		}
 	}
 	return broker, total

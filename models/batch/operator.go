@@ -107,7 +107,8 @@ func (inj *injector) addStrimziChecks(s *operator.ClusterState, c *controllerQuo
 		state, minISR := &inj.cluster.controlPlane.committedPartitionStates[p], inj.cluster.controlPlane.minISRByTopic[inj.topology.partitions[p].topicIndex]
 		replicas := len(inj.cluster.replicaAssignments[p]) - state.AbsentReplicas.Len()
 		for i, broker := range inj.cluster.replicaAssignments[p] {
-			if r := kafka.ReplicaIndex(i); !state.AbsentReplicas.Has(r) && operator.PartitionBlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
+			r := kafka.ReplicaIndex(i)
+			if !state.AbsentReplicas.Has(r) && operator.PartitionBlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
 				s.RestartBlockedPerBroker[nodeID(broker-1)-c.firstBroker] = true
 			}
 		}

@@ -127,7 +127,8 @@ func (s *sceneRecorder) impairedNodes() map[int32]int64 {
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		spec := &s.Spec.Faults[f.ScenarioFaultIndex]
-		if state := playback.ImpairmentOf(spec.Kind); f.IsStart && state != playback.Running && now-f.At < spec.Duration {
+		state := playback.ImpairmentOf(spec.Kind)
+		if f.IsStart && state != playback.Running && now-f.At < spec.Duration {
 			states[f.Node] = state
 			for _, node := range f.NodesBySide[0] {
 				states[node] = state
@@ -254,7 +255,8 @@ func (s *sceneRecorder) addUntrackedEvents() {
 
 func (s *sceneRecorder) addUncleanElections() {
 	for _, e := range s.PartitionChanges {
-		if isUnclean := e.ElectionKind == eventlog.UncleanElection || e.ElectionKind == eventlog.LastKnownLeaderElection; isUnclean && int(e.Partition) < len(s.scene.Partitions) {
+		isUnclean := e.ElectionKind == eventlog.UncleanElection || e.ElectionKind == eventlog.LastKnownLeaderElection
+		if isUnclean && int(e.Partition) < len(s.scene.Partitions) {
 			count := &s.scene.Partitions[e.Partition].UncleanElections
 			count.Set(playback.MillisOf(e.At), count.Last()+1)
 		}

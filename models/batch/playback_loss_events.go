@@ -96,7 +96,8 @@ func (l *lossRecorder) skipTime(id recordID, events *partitionEvents, offset int
 
 // deletionOf returns the deletion that includes an offset, or nil if there is none.
 func (p *partitionEvents) deletionOf(offset int64) *deletion {
-	if i := sort.Search(len(p.deletions), func(i int) bool { return offset < p.deletions[i].toOffset }); i < len(p.deletions) {
+	i := sort.Search(len(p.deletions), func(i int) bool { return offset < p.deletions[i].toOffset })
+	if i < len(p.deletions) {
 		return &p.deletions[i]
 	}
 	return nil

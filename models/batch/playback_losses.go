@@ -69,7 +69,8 @@ func (l *lossRecorder) noteLostCopy(id, lostCopy recordID) {
 
 // countDropped counts a range of records that never reached a batch.
 func (l *lossRecorder) countDropped(i producerID, id recordID, reason producer.DeliveryOutcome, at sim.Time) {
-	if r := &l.world.cluster.records[id]; !l.Producers[i].IsForwarder {
+	r := &l.world.cluster.records[id]
+	if !l.Producers[i].IsForwarder {
 		l.tally.add(noPartition, outcomeOfDropped(reason), timeSinceScenarioStart(max(r.last, at)), r.count)
 	}
 }
@@ -99,8 +100,11 @@ func (l *lossRecorder) countBatch(id batchID) {
 			for _, lost.outcome = range l.sourceOutcomes[r] {
 				l.countRange(&lost)
 			}
-		} else if lost.outcome = *outcome; lost.outcome >= eventlog.LostAcked {
-			l.countRange(&lost)
+		} else {
+			lost.outcome = *outcome
+			if lost.outcome >= eventlog.LostAcked {
+				l.countRange(&lost)
+			}
 		}
 		*outcome, index = eventlog.OutcomeUndetermined, index+c.records[r].count
 	}

@@ -35,7 +35,8 @@ func (cl *clients) onGenerateRecord(now sim.Time, i producerID, generation int64
 	case !cl.producerLoadEnded:
 		cl.scheduleNextRecord(i)
 	}
-	if i = cl.cluster.activeInstance(i); cl.cluster.producers[i].down {
+	i = cl.cluster.activeInstance(i)
+	if cl.cluster.producers[i].down {
 		i = cl.replacementProducer(now, i)
 	}
 	p = &cl.cluster.producers[i]
@@ -316,7 +317,8 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 		if r.Error == producer.ProduceNotLeader {
 			r.CurrentLeader, r.CurrentLeaderEpoch = q.leader, q.leaderEpoch
 		}
-		if b := &cl.cluster.batches[q.batch]; r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.cluster.keepsRecordSizesOf(i) {
+		b := &cl.cluster.batches[q.batch]
+		if r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.cluster.keepsRecordSizesOf(i) {
 			r.RecordsToSplit = cl.servers.recordsOf(b)
 		}
 		cl.batchResultBuffer = append(cl.batchResultBuffer, r)

@@ -33,7 +33,8 @@ func recordsPerRange(spec *scenario.Spec) []float64 {
 	counts := make([]float64, len(spec.Producers))
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if counts[i] = possibleRecordsPerRange(spec, p); counts[i] < minRecordsPerRange || t.needsSingleRecords(p) {
+		counts[i] = possibleRecordsPerRange(spec, p)
+		if counts[i] < minRecordsPerRange || t.needsSingleRecords(p) {
 			counts[i] = 1
 		}
 	}
@@ -146,7 +147,8 @@ func (cl *clients) applyLoadShare(now sim.Time, i producerID) {
 // setKnownPartitionCount sets the number of partitions over which a producer instance distributes its keys.
 func (cl *clients) setKnownPartitionCount(now sim.Time, i producerID, count int) {
 	if p := &cl.cluster.producers[i]; p.knownPartitionCount != count {
-		if p.knownPartitionCount = count; p.drawsRanges() {
+		p.knownPartitionCount = count
+		if p.drawsRanges() {
 			cl.applyLoadShare(now, i)
 		}
 	}
@@ -185,7 +187,8 @@ func (cl *clients) redirectLoad(now sim.Time, i producerID) {
 // must be called after every input to an instance that draws ranges, and after each of its events.
 func (cl *clients) scheduleArrival(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	if at := max(now, p.stateMachine.NextArrivalAt()); at < min(p.load.nextEventAt, p.pendingWakeTimes[0], p.pendingWakeTimes[1]) {
+	at := max(now, p.stateMachine.NextArrivalAt())
+	if at < min(p.load.nextEventAt, p.pendingWakeTimes[0], p.pendingWakeTimes[1]) {
 		p.load.nextEventAt = at
 		cl.engine.Schedule(at, evGenerateRecord, sim.Entity(i), 0)
 	}

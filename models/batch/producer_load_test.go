@@ -85,7 +85,8 @@ func TestRangesAgreeWithSingleRecords(t *testing.T) {
 			ranges := loadFigures(r, runs)
 			r.runner.model.prepared.recordsPerRange[0] = 1
 			singles := loadFigures(r, runs)
-			if saved := average(singles["events"]) - average(ranges["events"]); !(saved > 0.8*average(ranges["generated"])) {
+			saved := average(singles["events"]) - average(ranges["events"])
+			if !(saved > 0.8*average(ranges["generated"])) {
 				t.Errorf("ranges save only %.0f events for %.0f records", saved, average(ranges["generated"]))
 			}
 			delete(ranges, "events")

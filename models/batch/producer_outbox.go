@@ -139,7 +139,8 @@ func (r *relay) countRequests(id batchID, change int) {
 	if r == nil {
 		return
 	}
-	if r.openRequests[id] += change; r.openRequests[id] <= 0 {
+	r.openRequests[id] += change
+	if r.openRequests[id] <= 0 {
 		delete(r.openRequests, id)
 	}
 }
@@ -193,7 +194,8 @@ func (c *cluster) awaitCheckpoint(now sim.Time, id batchID) {
 
 // storeCheckpoint removes the batches that were acknowledged before the latest checkpoint from the outbox.
 func (p *producerState) storeCheckpoint(now sim.Time) {
-	if at := p.relay.checkpoints.Latest(timeSinceScenarioStart(now)); at != p.relay.checkpointAt && !p.config.Transactional {
+	at := p.relay.checkpoints.Latest(timeSinceScenarioStart(now))
+	if at != p.relay.checkpointAt && !p.config.Transactional {
 		p.relay.checkpointAt = at
 		p.relay.confirmBatches()
 	}
@@ -211,7 +213,8 @@ func (c *cluster) returnRecords(b *batchState, isSelected func(recordID) bool) {
 	r := c.producers[b.producer].relay
 	for link := &b.firstRecord; *link >= 0; {
 		id := *link
-		if next := &c.records[id].nextInBatch; isSelected(id) {
+		next := &c.records[id].nextInBatch
+		if isSelected(id) {
 			*link, *next, r.failed = *next, -1, append(r.failed, id)
 			b.recordCount--
 		} else {
@@ -328,7 +331,8 @@ func (w *world) settleOutboxes(counts []outcomeCounts) {
 			own.recordsByOutcome[eventlog.InFlight]--
 		}
 		for _, id := range slices.Concat(p.relay.failed, p.relay.queue) {
-			if w.logRecordOutcome(id, eventlog.InFlight, way.None); !isCopy(id) {
+			w.logRecordOutcome(id, eventlog.InFlight, way.None)
+			if !isCopy(id) {
 				own.recordsByOutcome[eventlog.InFlight]++
 			}
 			if c.windows != nil {

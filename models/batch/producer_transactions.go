@@ -147,7 +147,8 @@ func (cl *clients) retryEndTransaction(now sim.Time, i producerID) {
 // available and has written all pending markers. Until then, both EndTxn and InitProducerId fail with
 // CONCURRENT_TRANSACTIONS (TransactionCoordinator.prepareInitProducerIdTransit).
 func (cl *clients) abortFailedTxn(now sim.Time, i producerID) {
-	if _, status := cl.servers.txnCoordinator(now, i, cl.producerNode(i)); status != txnCoordinatorReady || cl.cluster.transactions.byProducer[i].markersPending {
+	_, status := cl.servers.txnCoordinator(now, i, cl.producerNode(i))
+	if status != txnCoordinatorReady || cl.cluster.transactions.byProducer[i].markersPending {
 		cl.retryEndTransaction(now, i)
 		return
 	}

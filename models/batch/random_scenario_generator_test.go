@@ -49,16 +49,20 @@ func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 	if limits := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "limits")}); limits.withProbability(0.4) {
 		s.sizeLimitAndTxnGenerator = limits
 	}
-	if autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")}); autoscaling.withProbability(0.25) {
+	autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")})
+	if autoscaling.withProbability(0.25) {
 		s.autoscalerGenerator = autoscaling
 	}
-	if forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")}); forwarding.withProbability(0.25) {
+	forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")})
+	if forwarding.withProbability(0.25) {
 		s.forwardingGenerator = forwarding
 	}
-	if next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")}); next.withProbability(0.3) {
+	next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")})
+	if next.withProbability(0.3) {
 		s.consumerProtocolGenerator = next
 	}
-	if deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")}); deliveryModes.withProbability(0.4) {
+	deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")})
+	if deliveryModes.withProbability(0.4) {
 		s.deliveryModeGenerator = deliveryModes
 	}
 	if failures := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "failures")}); failures.withProbability(0.3) {
@@ -389,7 +393,8 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	s.writeLine("    processing: %s%s}", s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
 		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.randomFailureSettings(forwards))
 	delivery := s.randomDeliveryGuarantee(forwards)
-	if commit := s.pickRandom("after_processing", "after_each_poll", "before_processing"); delivery == "" {
+	commit := s.pickRandom("after_processing", "after_each_poll", "before_processing")
+	if delivery == "" {
 		s.writeLine("    commit: %s", commit)
 	} else {
 		s.writeLine("    delivery: %s", delivery)

@@ -116,7 +116,8 @@ func (r *eventLogRecorder) setEntries(id recordID, entries ...int32) {
 	for int(id) >= len(r.entryByRange) {
 		r.entryByRange = append(r.entryByRange, eventlog.NoIndex)
 	}
-	if r.entryByRange[id] = entries[0]; len(entries) > 1 {
+	r.entryByRange[id] = entries[0]
+	if len(entries) > 1 {
 		r.mergedEntries[id] = entries
 	} else {
 		delete(r.mergedEntries, id)
@@ -155,7 +156,8 @@ func (r *eventLogRecorder) splitEntries(head, tail recordID, n int32) {
 		n -= r.Records[entries[k]].Count
 	}
 	first := slices.Clone(entries[:k])
-	if entry := entries[k]; n > 0 {
+	entry := entries[k]
+	if n > 0 {
 		rest := r.Records[entry]
 		r.Records[entry].Series, rest.Series = splitSeries(rest.Series, n)
 		rest.IndexInBatch += n
@@ -180,7 +182,8 @@ func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, 
 	for _, entry := range r.entriesOf(p.record) {
 		n := r.Records[entry].Count
 		x.Series, x.Record, x.Offset = seriesOf(times.tail(done).head(n)), entry, int64(p.offset)+int64(done)
-		if done += n; r.reserveEventCapacity() {
+		done += n
+		if r.reserveEventCapacity() {
 			r.ProcessedRecords = append(r.ProcessedRecords, x)
 		}
 	}

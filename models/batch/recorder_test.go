@@ -130,7 +130,8 @@ func checkLeaderAppendsAreLogged(t *testing.T, eventLog *eventlog.Log) {
 func TestRecordingStopsWhenTheEventLogIsFull(t *testing.T) {
 	r, rec := testScenario{duration: "60 s", producersYAML: evenRateProducer}.newRunner(t), newEventLogRecorder()
 	rec.maxEntries = 1000
-	if _, err := r.runner.run(t.Context(), 0, recorderHooks{recorder: rec, trafficRecorder: rec}); !errors.Is(err, ErrEventLogTooLarge) {
+	_, err := r.runner.run(t.Context(), 0, recorderHooks{recorder: rec, trafficRecorder: rec})
+	if !errors.Is(err, ErrEventLogTooLarge) {
 		t.Errorf("got the error %v", err)
 	}
 	assertBetween(t, "entries", float64(len(rec.Records)+len(rec.Batches)), 1000, 1000+2*eventsPerContextCheck)

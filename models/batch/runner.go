@@ -87,7 +87,8 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 	w.scraper.begin(w)
 	if rec := hooks.recorder; rec != nil {
 		rec.begin(w)
-		if w.recorderHooks = hooks; rec.runEvents != nil {
+		w.recorderHooks = hooks
+		if rec.runEvents != nil {
 			rec.runEvents(ctx)
 		}
 	}
@@ -194,7 +195,8 @@ func (w *world) finishRun() {
 	}
 	for i := range w.cluster.consumers.members {
 		m := &w.cluster.consumers.members[i]
-		if w.cluster.noteHeldRecords(m); m.isProcessing && !m.down {
+		w.cluster.noteHeldRecords(m)
+		if m.isProcessing && !m.down {
 			w.clients.markPolledRecordsProcessed(now, memberID(i))
 		}
 	}

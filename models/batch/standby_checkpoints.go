@@ -123,7 +123,8 @@ func (c *cluster) takeCheckpoints(now sim.Time, x *groupFailover, m *mirroredTop
 				m.read[n] = max(m.read[n], m.offsets[n].translate(g.committedOffsets[m.firstInGroup+n]))
 			}
 		}
-		if m.isRead = true; at < m.next.WrittenAt {
+		m.isRead = true
+		if at < m.next.WrittenAt {
 			return
 		}
 		if c.hasMember(m.mirror, canWrite) {

@@ -30,7 +30,8 @@ func (c *cluster) newGroupFailover(x *scenario.StandbyGroup) groupFailover {
 
 // failoverStartedBy returns the failover that a fault starts, or nil.
 func (c *cluster) failoverStartedBy(f *scenario.Fault) *groupFailover {
-	if i := slices.IndexFunc(c.failovers.groups, func(x groupFailover) bool { return x.Switch == f.Switch }); i >= 0 {
+	i := slices.IndexFunc(c.failovers.groups, func(x groupFailover) bool { return x.Switch == f.Switch })
+	if i >= 0 {
 		return &c.failovers.groups[i]
 	}
 	return nil
@@ -38,7 +39,8 @@ func (c *cluster) failoverStartedBy(f *scenario.Fault) *groupFailover {
 
 // groupDepartureOf returns the failover of a group that has left its cluster, or nil.
 func (c *cluster) groupDepartureOf(group int) *groupFailover {
-	if i := slices.IndexFunc(c.failovers.groups, func(x groupFailover) bool { return x.Group == group }); i >= 0 && c.consumers.groups[group].isAbsent {
+	i := slices.IndexFunc(c.failovers.groups, func(x groupFailover) bool { return x.Group == group })
+	if i >= 0 && c.consumers.groups[group].isAbsent {
 		return &c.failovers.groups[i]
 	}
 	return nil
@@ -75,7 +77,8 @@ func (inj *injector) beginGroupFailover(now sim.Time, fault int32, x *groupFailo
 	nodes := inj.resolveMemberTarget(&scenario.Target{Group: x.Group})
 	inj.faults.progressByFault[fault].affectedNodes = nodes
 	for _, n := range nodes {
-		if inj.logInjectedFault(now, fault, n, true); inj.net.processes[n].paused {
+		inj.logInjectedFault(now, fault, n, true)
+		if inj.net.processes[n].paused {
 			inj.killMember(now, n)
 		} else {
 			inj.clients.stopMember(now, inj.memberOf(n))
@@ -115,7 +118,8 @@ func (inj *injector) importOffsets(now sim.Time, x *groupFailover) {
 		h := &g.positionHistories[k]
 		offsets[k] = offsetAfterSwitch(x.Switch, inj.cluster.mostAdvancedReplica(subscribed.partition), offsets[k])
 		// The group has processed the copies before its position, but not the records that were written only to the standby.
-		if h.switched = (mishap{way.ClusterSwitch, now}); offsets[k] >= 0 {
+		h.switched = (mishap{way.ClusterSwitch, now})
+		if offsets[k] >= 0 {
 			h.skips.add(h.switched, 0, offsets[k])
 		} else {
 			h.skips.add(mishap{way.UntranslatedOffsets, now}, 0, g.processedOffsets[k])
@@ -139,7 +143,8 @@ func (c *cluster) advanceGroupFailover(now sim.Time, x *groupFailover) {
 		}
 		return
 	}
-	if x.downSince = min(x.downSince, now); c.hasBroker(c.membersOf(x.Group)[0].node) {
+	x.downSince = min(x.downSince, now)
+	if c.hasBroker(c.membersOf(x.Group)[0].node) {
 		x.downSince = sim.Never
 	}
 	for i := range x.mirroredTopics {

@@ -85,7 +85,8 @@ func (c *cluster) noteBatchForRouting(now sim.Time, b *batchState, outcome produ
 		r.failedInBatches += int64(b.recordCount)
 		return
 	}
-	if r.acked += int64(b.recordCount); c.producers[b.producer].topicIndex != r.active.topic {
+	r.acked += int64(b.recordCount)
+	if c.producers[b.producer].topicIndex != r.active.topic {
 		return
 	}
 	r.lastAckAt, r.silentSince, r.failedBeforeLastAck = now, sim.Never, c.failedRecords(r)
@@ -113,7 +114,8 @@ func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
 		}, primary.topic}
 		r.outages, c.failovers.recoveries = append(r.outages, o), append(c.failovers.recoveries, &o.Recovery)
 	}
-	if i := slices.IndexFunc(r.destinations, func(d destination) bool { return d.topic == topic }); isMoving && i >= 0 {
+	i := slices.IndexFunc(r.destinations, func(d destination) bool { return d.topic == topic })
+	if isMoving && i >= 0 {
 		cl.moveProducer(now, r, r.destinations[i])
 	}
 	if r.spec.HasOutbox {
@@ -187,7 +189,8 @@ func (cl *clients) moveProducer(now sim.Time, r *producerRouting, to destination
 	if r.spec.HasOutbox {
 		cl.restartRelays(now, r, from, sim.Time(prologueDuration).Add(o.FailedAt))
 	}
-	if o.topic = to.topic; from == r.destinations[0] && !o.HasFailedOver && now < cl.loadEndTime {
+	o.topic = to.topic
+	if from == r.destinations[0] && !o.HasFailedOver && now < cl.loadEndTime {
 		r.hasFailedOver = true
 		cl.cluster.measureRecoveryPointOfProducer(now, r, o)
 	}

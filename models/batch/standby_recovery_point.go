@@ -29,7 +29,8 @@ const transitAllowance = time.Second
 func (c *cluster) measureRecoveryPointOfProducer(now sim.Time, r *producerRouting, o *primaryOutage) {
 	failedAt := sim.Time(prologueDuration).Add(o.FailedAt)
 	oldest, _ := c.countMissingRecords(&o.Recovery, takeover{r.spec.Topic, o.topic, r.index, now}, failedAt)
-	if o.HasFailedOver, o.MissingPeriod = true, failedAt.Sub(oldest); r.spec.HasOutbox {
+	o.HasFailedOver, o.MissingPeriod = true, failedAt.Sub(oldest)
+	if r.spec.HasOutbox {
 		return
 	}
 	generated := c.metrics.producers[r.index].generated
@@ -51,7 +52,8 @@ func (c *cluster) measureRecoveryPointOfGroup(now sim.Time, x *groupFailover) {
 		}
 		r := &tally.Recovery{IsOfGroup: true}
 		oldest, newest := c.countMissingRecords(r, t, failedAt)
-		if r.MissingPeriod = failedAt.Sub(oldest); x.downSince == sim.Never { // The producers may have left before the group resumes.
+		r.MissingPeriod = failedAt.Sub(oldest)
+		if x.downSince == sim.Never { // The producers may have left before the group resumes.
 			r.MissingPeriod = max(0, newest.Sub(oldest))
 		}
 		c.failovers.recoveries = append(c.failovers.recoveries, r)
@@ -98,7 +100,8 @@ func (c *cluster) missingRecordsOf(b *batchState, t takeover, failedAt sim.Time,
 		if first := created.countBefore(earlierUntil); first < end {
 			oldest, newest = min(oldest, created.at(first)), max(newest, created.at(end-1))
 		}
-		if n := end - created.countBefore(countedUntil); n > 0 && (!hasFamily || c.failovers.addMissingOriginal(original)) {
+		n := end - created.countBefore(countedUntil)
+		if n > 0 && (!hasFamily || c.failovers.addMissingOriginal(original)) {
 			missing += n
 		}
 	}

@@ -37,7 +37,8 @@ func (p period) overlapSeconds(from, to sim.Time) float64 {
 // set gives the variable a value from the given time on. It replaces any later changes.
 func (h *history[T]) set(at sim.Time, value T) {
 	for len(h.changes) > 0 && h.latest.at >= at {
-		if h.changes = h.changes[:len(h.changes)-1]; len(h.changes) > 0 {
+		h.changes = h.changes[:len(h.changes)-1]
+		if len(h.changes) > 0 {
 			h.latest = h.changes[len(h.changes)-1]
 		}
 	}

@@ -74,7 +74,8 @@ func (c *cluster) findRecord(id recordID, n int32) (recordID, int32) {
 
 // isolateRecord is like findRecord, but gives the record a range of its own.
 func (c *cluster) isolateRecord(id recordID, n int32) recordID {
-	if id, n = c.findRecord(id, n); id < 0 {
+	id, n = c.findRecord(id, n)
+	if id < 0 {
 		return id
 	}
 	if n > 0 {

@@ -25,7 +25,8 @@ func randomLibrdkafkaScenario(seed uint64) string {
 			}
 			return client
 		})
-		if _, problems := scenarios.Parse("swarm.yaml", []byte(text), nil); len(problems) == 0 && strings.Contains(text, "librdkafka") {
+		_, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
+		if len(problems) == 0 && strings.Contains(text, "librdkafka") {
 			return text
 		}
 	}

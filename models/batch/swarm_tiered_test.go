@@ -26,7 +26,8 @@ func randomTieredScenario(seed uint64) string {
 		if seed%5 < 2 {
 			text = strings.Replace(text, "\ncluster:\n", "\ncluster:\n  logs: full\n", 1)
 		}
-		if spec, problems := scenarios.Parse("swarm.yaml", []byte(text), nil); len(problems) == 0 && len(spec.UnsupportedBy(scenario.BatchModel)) == 0 && strings.Contains(text, "log.retention.check.interval.ms") {
+		spec, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
+		if len(problems) == 0 && len(spec.UnsupportedBy(scenario.BatchModel)) == 0 && strings.Contains(text, "log.retention.check.interval.ms") {
 			return text
 		}
 	}

@@ -31,7 +31,8 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 					producerSawAt = e.At
 				}
 				for k := range w.cluster.consumers.members {
-					if m := &w.cluster.consumers.members[k]; groupSawAt == 0 && m.knownPartitionCount == 16 && m.stateMachine.IsLeader() {
+					m := &w.cluster.consumers.members[k]
+					if groupSawAt == 0 && m.knownPartitionCount == 16 && m.stateMachine.IsLeader() {
 						groupSawAt = e.At
 					}
 				}
@@ -86,10 +87,12 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			o := s.run(i)
-			if lost, left := o.metricValue("records.lost.skipped"), o.metricValue("records.in_flight_at_end"); lost+left != 0 {
+			lost, left := o.metricValue("records.lost.skipped"), o.metricValue("records.in_flight_at_end")
+			if lost+left != 0 {
 				t.Errorf("%s, %s: %g records are skipped, %g wait for a reader", c.client, c.protocol, lost, left)
 			}
-			if generated, delivered := o.metricValue("records.generated"), o.metricValue("records.delivered"); generated != delivered {
+			generated, delivered := o.metricValue("records.generated"), o.metricValue("records.delivered")
+			if generated != delivered {
 				t.Errorf("%s, %s: %g records delivered of %g", c.client, c.protocol, delivered, generated)
 			}
 		}

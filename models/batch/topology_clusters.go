@@ -137,7 +137,8 @@ func (p *topology) addClientNodes() {
 	for _, m := range p.members {
 		g := &p.spec.Groups[m.groupIndex]
 		p.addClientNode(p.clusters[g.Cluster], g.Location, g.Zones, g.PodOfConsumer(m.indexInGroup), m.indexInGroup)
-		if c, n := p.spec.CoordinatorCluster(g), &p.nodes[len(p.nodes)-1]; c != g.Cluster {
+		c, n := p.spec.CoordinatorCluster(g), &p.nodes[len(p.nodes)-1]
+		if c != g.Cluster {
 			n.coordinating, n.coordinatorLinkDelay = p.clusters[c], p.spec.RoundTripTime(g.Location, c)/2
 		}
 	}

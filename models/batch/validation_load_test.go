@@ -69,7 +69,8 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 		if shrinks := w.cluster.metrics.topics[0].isrShrinks; shrinks > 0 {
 			t.Errorf("%d/s: %d shrinks of an ISR", rate, shrinks)
 		}
-		if got, want := w.cluster.metrics.deliveryLatency[0].Count(), w.cluster.metrics.produceLatency[0].Count(); got != want {
+		got, want := w.cluster.metrics.deliveryLatency[0].Count(), w.cluster.metrics.produceLatency[0].Count()
+		if got != want {
 			t.Errorf("%d/s: %d records processed, %d acknowledged", rate, got, want)
 		}
 		t.Logf("%6d/s offered: %6.0f/s acknowledged, median latency %7.1f ms, processors %.0f %%", rate, p.throughput, p.latency, 100*p.cpu)

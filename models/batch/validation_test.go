@@ -128,7 +128,8 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	publish = findObservation(t, &today, "produce.latency").Distribution
 	t.Logf("today's partitioner, batch.size 128 KiB: publish p50/p95/p99 %.3g/%.3g/%.3g ms",
 		quantileMillis(publish, 0.5), quantileMillis(publish, 0.95), quantileMillis(publish, 0.99))
-	if early, late := findObservation(t, &r, "produce.latency").Distribution, publish; late.Quantile(0.99) <= early.Quantile(0.99) {
+	early, late := findObservation(t, &r, "produce.latency").Distribution, publish
+	if late.Quantile(0.99) <= early.Quantile(0.99) {
 		t.Error("batches in a row over one connection do not wait for each other")
 	}
 }

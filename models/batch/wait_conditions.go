@@ -35,7 +35,8 @@ func (n *network) faultsDuring(p period, matches func(*appliedFault) bool) (faul
 	var longest period
 	for i := range n.appliedFaults {
 		f := &n.appliedFaults[i]
-		if overlap := (period{max(p.from, f.during.from), min(p.to, f.during.to)}); overlap.to-overlap.from > longest.to-longest.from && matches(f) {
+		overlap := (period{max(p.from, f.during.from), min(p.to, f.during.to)})
+		if overlap.to-overlap.from > longest.to-longest.from && matches(f) {
 			longest = overlap
 		}
 	}

@@ -37,7 +37,8 @@ func (meters waitMeters) sample(from, to sim.Time) bool { return meters.sampleMa
 func (meters waitMeters) sampleMany(from, to sim.Time, count int32) (isSelected bool) {
 	for _, m := range meters {
 		weight, ok := m.SampleMany(timeSinceScenarioStart(to), to.Sub(from), int64(count))
-		if m.weight, isSelected = weight, isSelected || ok; !ok {
+		m.weight, isSelected = weight, isSelected || ok
+		if !ok {
 			m.weight = -1
 		}
 	}
@@ -47,7 +48,8 @@ func (meters waitMeters) sampleMany(from, to sim.Time, count int32) (isSelected 
 // needOrigin reports whether the broker and the users of a selected wait must be added before it is observed.
 func (meters waitMeters) needOrigin(o *wait.Observation) bool {
 	for _, m := range meters {
-		if o.Weight = m.weight; m.weight >= 0 && m.KeepsOrigin(o) {
+		o.Weight = m.weight
+		if m.weight >= 0 && m.KeepsOrigin(o) {
 			return true
 		}
 	}
@@ -57,7 +59,8 @@ func (meters waitMeters) needOrigin(o *wait.Observation) bool {
 // observe passes a wait to the meters that have selected it.
 func (meters waitMeters) observe(o *wait.Observation) {
 	for _, m := range meters {
-		if o.Weight = m.weight; m.weight >= 0 {
+		o.Weight = m.weight
+		if m.weight >= 0 {
 			m.Observe(o)
 		}
 	}
@@ -96,7 +99,8 @@ func (c *cluster) keepWaits(selection WaitSelection) {
 	}
 	r := &c.metrics.readWaits
 	for g, lag := range r.lagByGroup {
-		if lag.KeepsDistribution = lag.KeepsDistribution || selection.Lag; !selection.DeliveryLatency {
+		lag.KeepsDistribution = lag.KeepsDistribution || selection.Lag
+		if !selection.DeliveryLatency {
 			continue
 		}
 		m := newDistributionMeter()

@@ -120,7 +120,8 @@ func (l spanList) period() period {
 func (l *spanList) add(from, to sim.Time, stage waitStage, broker nodeID) {
 	if n := len(*l); n > 0 {
 		last := &(*l)[n-1]
-		if from = max(from, last.to); last.to == from && last.stage == stage && last.broker == broker {
+		from = max(from, last.to)
+		if last.to == from && last.stage == stage && last.broker == broker {
 			last.to = max(from, to)
 			return
 		}

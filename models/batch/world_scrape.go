@@ -188,7 +188,8 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 	}
 	leader, end := float64(scrape.NoLeader), p.HighWatermark.At(k)
 	if rep, hasLeader := w.cluster.leaderOf(id); hasLeader {
-		if leader = float64(rep.broker); w.cluster.isUpAndNotPaused(rep.broker) { // Update the end offset only if the leader responds; otherwise keep the last scraped value.
+		leader = float64(rep.broker)
+		if w.cluster.isUpAndNotPaused(rep.broker) { // Update the end offset only if the leader responds; otherwise keep the last scraped value.
 			end = float64(rep.highWatermark)
 		}
 	}

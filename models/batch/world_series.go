@@ -76,7 +76,8 @@ func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
 // poll ends, so a time may fall into a data point that has already been sampled.
 func (s *timeSeries) countDeliveredRecords(times evenTimes) {
 	sampled := times.countBefore(s.lastSampleAt + 1)
-	if s.deliveredSinceLastPoint += int64(times.count - sampled); sampled == 0 {
+	s.deliveredSinceLastPoint += int64(times.count - sampled)
+	if sampled == 0 {
 		return
 	}
 	pointOf := func(at sim.Time) int { return int(max(0, (timeSinceScenarioStart(at)+s.grid.step-1)/s.grid.step)) }
@@ -178,7 +179,8 @@ func (w *world) samplePartitionHealth() {
 				leaderless++
 				continue
 			}
-			if b := int(w.cluster.replicaAssignments[p][w.cluster.controlPlane.committedPartitionStates[p].Leader]) - 1; b < len(s.previousTraffic) {
+			b := int(w.cluster.replicaAssignments[p][w.cluster.controlPlane.committedPartitionStates[p].Leader]) - 1
+			if b < len(s.previousTraffic) {
 				s.series[s.layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[at]++
 			}
 		}

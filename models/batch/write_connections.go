@@ -83,7 +83,8 @@ func (c *cluster) traceRequest(now sim.Time, i producerID, id msgID) {
 func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 	p := &c.writes.producers[i]
 	t := &p.connections[r.broker]
-	if p.answered = r; t.first != r {
+	p.answered = r
+	if t.first != r {
 		if c.producers[i].rules.ConnectionPerRequest {
 			t.removeLaterRequest(r)
 		}
@@ -95,7 +96,8 @@ func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 	if r.throttledUntil > r.servedAt {
 		t.delays.add(r.servedAt, r.throttledUntil, stageThrottled, r.broker)
 	}
-	if t.responseDelays = t.responseDelays[:0]; r.delays.end() > r.servedAt {
+	t.responseDelays = t.responseDelays[:0]
+	if r.delays.end() > r.servedAt {
 		r.delays.copyBetween(&t.responseDelays, r.servedAt, sim.Never, allStages, nil)
 	}
 	if p.finished != nil {
@@ -108,7 +110,8 @@ func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 func (t *connectionTrace) removeLaterRequest(r *requestTrace) {
 	for before := t.first; before != nil; before = before.next {
 		if before.next == r {
-			if before.next = r.next; t.last == r {
+			before.next = r.next
+			if t.last == r {
 				t.last = before
 			}
 			return

@@ -174,7 +174,8 @@ func (c *cluster) traceReplication(now sim.Time, m *message, p kafka.PartitionID
 	if leader, hasLeader := c.leaderOf(p); hasLeader && leader.broker != m.to {
 		deposedAt = max(m.trace.appendedAt, c.writes.partitions[p].leaderSince)
 	}
-	if t, from := &c.writes.partitions[p], m.trace.appendedAt; t.outages.hasSpansAfter(from) || t.replication.hasSpansAfter(from) {
+	t, from := &c.writes.partitions[p], m.trace.appendedAt
+	if t.outages.hasSpansAfter(from) || t.replication.hasSpansAfter(from) {
 		c.copyReplicationDelays(&m.trace.delays, p, from, deposedAt)
 	}
 	m.trace.delays.add(deposedAt, now, stageStaleMetadata, m.to)

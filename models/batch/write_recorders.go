@@ -52,7 +52,8 @@ func (c *cluster) recordStall(now sim.Time, p kafka.PartitionID, from sim.Time, 
 		return
 	}
 	isPeak := gap > r.longest
-	if _, isCharted := r.Sample(timeSinceScenarioStart(now), gap); !isPeak && !isCharted && c.partitionMeter == nil {
+	_, isCharted := r.Sample(timeSinceScenarioStart(now), gap)
+	if !isPeak && !isCharted && c.partitionMeter == nil {
 		return
 	}
 	spans, i := c.stallSpans(p, from, done)

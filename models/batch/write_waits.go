@@ -115,7 +115,8 @@ func appendedPath(b *batchState) writePath {
 // completedPath returns the path of a batch that has just been acknowledged or failed.
 func (c *cluster) completedPath(b *batchState) writePath {
 	w := queuedPath(b)
-	if r := c.writes.producers[b.producer].answered; b.outcome == batchAcked && c.producers[b.producer].config.Acks != acksNone {
+	r := c.writes.producers[b.producer].answered
+	if b.outcome == batchAcked && c.producers[b.producer].config.Acks != acksNone {
 		w.requestTimes, w.broker, w.responseDelays = r.requestTimes, r.broker, r.delays
 	}
 	return w
@@ -151,7 +152,8 @@ const maxEntriesToThin = 1024
 // appendThinned appends an entry to a history in time order, and bounds its length. When the history is long, an
 // entry replaces the one before it if both began within 1/windowsPerAge of their age.
 func appendThinned[T any](history []T, entry T, startOf func(*T) *sim.Time) []T {
-	if history = append(history, entry); len(history) < maxEntriesToThin {
+	history = append(history, entry)
+	if len(history) < maxEntriesToThin {
 		return history
 	}
 	now, kept := *startOf(&history[len(history)-1]), 0
@@ -391,7 +393,8 @@ func (c *cluster) stallSpans(p kafka.PartitionID, from sim.Time, done batchID) (
 			from = older.createdAt
 		}
 		c.appendWriteSpans(out, &older, from, w.createdAt)
-		if from = w.createdAt; done == noBatch {
+		from = w.createdAt
+		if done == noBatch {
 			return *out, older.producer
 		}
 	}
@@ -406,7 +409,8 @@ func (c *cluster) oldestPendingPath(w writePath) writePath {
 		if c.producers[i].topicIndex != at.topicIndex {
 			continue
 		}
-		if b := c.producers[i].stateMachine.OldestBatch(int32(at.numberInTopic)); b != nil && b.CreatedAt < w.createdAt {
+		b := c.producers[i].stateMachine.OldestBatch(int32(at.numberInTopic))
+		if b != nil && b.CreatedAt < w.createdAt {
 			w = c.pendingPath(producerID(i), b)
 		}
 	}

@@ -67,7 +67,8 @@ func (b *Broker) Simulate(loadEnd, end float64, windows int) float64 {
 	}
 	for i := range b.states {
 		l := b.states[i]
-		if l.inspect(loadEnd); l.isDue {
+		l.inspect(loadEnd)
+		if l.isDue {
 			l.BacklogBytes = l.sections.DirtyBytes
 		}
 	}
@@ -110,14 +111,17 @@ func (b *Broker) runThread(t *thread) {
 		if l.inspectAt <= now {
 			l.inspect(now)
 		}
-		if next = min(next, l.inspectAt); !l.isDue {
+		next = min(next, l.inspectAt)
+		if !l.isDue {
 			continue
 		}
-		if active++; dirtiest == nil || l.sections.DirtyRatio() > dirtiest.sections.DirtyRatio() {
+		active++
+		if dirtiest == nil || l.sections.DirtyRatio() > dirtiest.sections.DirtyRatio() {
 			dirtiest = l
 		}
 	}
-	if t.isBusy = false; dirtiest == nil {
+	t.isBusy = false
+	if dirtiest == nil {
 		sleep := cleaner.IdleTime(b.Config).Seconds()
 		t.wakeAt += float64(sleep * max(1, math.Ceil((next-now)/sleep)))
 		return
@@ -157,7 +161,8 @@ func (b *Broker) clean(l *logState, now, threads float64) float64 {
 // repeat extends a pass of the given duration to the end of the window, if the log has had enough
 // passes in this window to show their interval.
 func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
-	if l.passesInWindow++; l.passesInWindow < minPassesPerWindow {
+	l.passesInWindow++
+	if l.passesInWindow < minPassesPerWindow {
 		return
 	}
 	advance := max(tick, p.checkpoint-l.checkpoint)

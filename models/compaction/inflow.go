@@ -45,7 +45,8 @@ func (f *Inflow) at(t float64) float64 {
 // timeAfter returns when an amount has arrived since from, which may be never (infinity). A negative
 // amount gives a time before from.
 func (f *Inflow) timeAfter(from, amount float64) float64 {
-	switch amount += f.at(from); {
+	amount += f.at(from)
+	switch {
 	case amount > f.Total():
 		return math.Inf(1)
 	case amount > 0:

@@ -34,7 +34,8 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 	}
 	const maxMapMiB = 2047
 	mapMiB := min(maxMapMiB, math.Ceil(d.MaxKeys*cleaner.BytesPerKey/c.LoadFactor/float64(unit.MiB)))
-	if keys, buffer := cleaner.MaxKeysPerPass(c), mapMiB*float64(c.Threads)*float64(unit.MiB); d.MaxKeys > float64(keys) && buffer > float64(c.DedupeBuffer) {
+	keys, buffer := cleaner.MaxKeysPerPass(c), mapMiB*float64(c.Threads)*float64(unit.MiB)
+	if d.MaxKeys > float64(keys) && buffer > float64(c.DedupeBuffer) {
 		all = append(all, Limit{
 			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log", format.Int(int64(keys)), format.Int(int64(d.MaxKeys))),
 			fmt.Sprintf("raise log.cleaner.dedupe.buffer.size to %.0f MiB", buffer/float64(unit.MiB)),

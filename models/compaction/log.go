@@ -134,7 +134,8 @@ func (l *Log) rollsAround(c *scenario.TopicConfig, boundary, position float64) (
 		lastAppend := min(position, l.Bytes.timeAfter(position, 0))
 		before += float64(age * max(0, math.Floor((lastAppend-boundary)/age)))
 	}
-	if after = min(before+age, l.Bytes.timeAfter(before, size)); after <= position {
+	after = min(before+age, l.Bytes.timeAfter(before, size))
+	if after <= position {
 		after = max(position+tick, l.Bytes.timeAfter(position, l.Keys.RecordBytes))
 	}
 	return before, after

@@ -48,7 +48,8 @@ func usesOf(spec *scenario.Spec) []use {
 		case f.Loss == 1: // No packet gets through, so this says nothing about retransmissions.
 			u.variant, u.words = "total", "total packet loss"
 		default:
-			if u.severity, u.format = severityOf(f); u.severity > 0 && targetsController(f) { // The quorum has its own protocol and timeouts.
+			u.severity, u.format = severityOf(f)
+			if u.severity > 0 && targetsController(f) { // The quorum has its own protocol and timeouts.
 				u.variant, u.words = "controller", u.words+" on controllers"
 			}
 		}

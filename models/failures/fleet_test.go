@@ -64,7 +64,8 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 			}
 			// The tolerance is four standard errors of a Poisson number of failures, each of which
 			// affects brokersPerFailure brokers.
-			if tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure); !(math.Abs(affected-want.perYear*years) <= tolerance) {
+			tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure)
+			if !(math.Abs(affected-want.perYear*years) <= tolerance) {
 				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f", fleet, cause, affected, years, want.perYear*years, tolerance)
 			}
 		}

@@ -31,7 +31,8 @@ func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, fo
 		if err != nil {
 			return nil, err
 		}
-		if first := s; withActualRates != nil {
+		first := s
+		if withActualRates != nil {
 			s = r.startPass(ctx, withActualRates, number, forcedSample)
 			s.calls.KeepServiceRun(first.calls.ServiceRun())
 			if err := s.simulateBrokerFaults(); err != nil {

@@ -150,7 +150,8 @@ objectives: [p90(produce.latency) < 1 s, p95(delivery.latency) < 1 s]
 	p90 := findWait(t, waits, "produce.latency", 0.9)
 	assertWithinRelativeTolerance(t, "the dead connection", p90.Parts.Of(wait.DeadConnection), p90.Seconds/2, 0.1)
 	// A record that waits for less than 21 s was created after the failover.
-	if p95 := findWait(t, waits, "delivery.latency", 0.95); !(p95.Seconds < 21) || p95.Parts.Of(wait.NoLeader) > 0.05*p95.Seconds {
+	p95 := findWait(t, waits, "delivery.latency", 0.95)
+	if !(p95.Seconds < 21) || p95.Parts.Of(wait.NoLeader) > 0.05*p95.Seconds {
 		t.Errorf("the delivery latency of %g s consists of %v", p95.Seconds, p95.Parts)
 	}
 	stall := findWait(t, waits, "produce.stall{topic=t}", wait.Max).Timeline

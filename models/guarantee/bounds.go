@@ -23,7 +23,8 @@ func Bounds(spec *scenario.Spec) []Bound {
 	blocksForever, noDuplicates := true, true
 	for _, tp := range topicProducersOf(spec) {
 		lost = append(lost, tp.ackedLossTerms(spec)...)
-		if s := tp.produceStallTerm(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
+		s := tp.produceStallTerm(spec)
+		if len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
 			stall = []Term{s}
 		}
 		blocksForever = blocksForever && (tp.Config.MaxBlock == scenario.Forever || tp.HasOutbox)

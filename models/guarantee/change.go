@@ -58,7 +58,8 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
 	})
 	for _, d := range c.deltas {
-		if d.AffectedTopicsAndClients = dedupe(d.AffectedTopicsAndClients); d.isWeaker {
+		d.AffectedTopicsAndClients = dedupe(d.AffectedTopicsAndClients)
+		if d.isWeaker {
 			c.diff.Weaker = append(c.diff.Weaker, d.Change)
 		} else {
 			c.diff.Stronger = append(c.diff.Stronger, d.Change)

@@ -115,7 +115,8 @@ func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 	if len(before) != len(allGuaranteeKinds()) {
 		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(allGuaranteeKinds()))
 	}
-	if want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}; !slices.Equal(before[0].Subjects, want) {
+	want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}
+	if !slices.Equal(before[0].Subjects, want) {
 		t.Errorf("subjects %q, want %q", before[0].Subjects, want)
 	}
 	after := mustParse(t, manyTopicsScenario, "topics.events-7.replication_factor=2")
@@ -123,7 +124,8 @@ func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 	if len(weaker) != 2 || !slices.Equal(weaker[0].AffectedTopicsAndClients, []string{"app-7 → events-7", "copier → events-7"}) {
 		t.Fatalf("with another events-7: %+v", weaker)
 	}
-	if stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].AffectedTopicsAndClients, weaker[0].AffectedTopicsAndClients) {
+	stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger
+	if len(stronger) != 2 || !slices.Equal(stronger[0].AffectedTopicsAndClients, weaker[0].AffectedTopicsAndClients) {
 		t.Errorf("with events-7 as the others again: %+v", stronger)
 	}
 }

@@ -30,7 +30,8 @@ faults: [{at: 10 s, kind: consumer_crash, target: member 1 of g, duration: 1 s}]
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if got := slices.ContainsFunc(Bounds(spec), func(b Bound) bool { return b.Metric == c.metric && b.None == "" }); got != c.isProven {
+		got := slices.ContainsFunc(Bounds(spec), func(b Bound) bool { return b.Metric == c.metric && b.None == "" })
+		if got != c.isProven {
 			t.Errorf("%+v: has a bound: %v", c, got)
 		}
 	}

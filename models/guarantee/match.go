@@ -356,7 +356,8 @@ func matchedTopicSetsOf(topics []Pair) []matchedTopicSet {
 // name.
 func pairBySameName(wholes, parts *scenarioMatchState, add func(whole, part int)) {
 	for _, p := range parts.unpairedIndices() {
-		if w := slices.IndexFunc(wholes.items, func(it matchItem) bool { return it.name == parts.items[p].name }); w >= 0 {
+		w := slices.IndexFunc(wholes.items, func(it matchItem) bool { return it.name == parts.items[p].name })
+		if w >= 0 {
 			add(w, p)
 		}
 	}

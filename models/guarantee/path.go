@@ -101,7 +101,8 @@ func (r *route) followsFailover(i int) bool {
 
 // inputsOf returns the topics from which step i takes records, whether or not they are on the path.
 func (r *route) inputsOf(i int) []int {
-	if step := r.path.Steps[i]; step.Kind == scenario.FailoverStep || step.Kind == scenario.GroupStep && !r.followsFailover(i) {
+	step := r.path.Steps[i]
+	if step.Kind == scenario.FailoverStep || step.Kind == scenario.GroupStep && !r.followsFailover(i) {
 		return r.topicsReadBy(step.Index)
 	}
 	return nil

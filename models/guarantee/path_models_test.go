@@ -82,7 +82,8 @@ func checkClaims(t *testing.T, claimed, counted *result.Path, where string) (pos
 			positive++
 		}
 		if !isPossible {
-			if ruledOut++; count > 0 {
+			ruledOut++
+			if count > 0 {
 				t.Errorf("%s cannot %s records, but has %g in %s", name, what, count, where)
 			}
 		}

@@ -54,7 +54,8 @@ func TestEachSettingPutsOnlyItsStepAtRisk(t *testing.T) {
 		{[]string{"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: translated, duration: 5 s}]"}, "p", "failover of last"},
 	} {
 		p := &ForPaths(mustParse(t, safePipeline, c.set...))[0]
-		if lose, duplicate := riskySteps(p); lose != c.lose || duplicate != c.duplicate || p.CanDuplicate != (duplicate != "") {
+		lose, duplicate := riskySteps(p)
+		if lose != c.lose || duplicate != c.duplicate || p.CanDuplicate != (duplicate != "") {
 			t.Errorf("with %v, %q can lose and %q can duplicate; want %q and %q", c.set, lose, duplicate, c.lose, c.duplicate)
 		}
 	}

@@ -44,7 +44,8 @@ func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
 	}
 	slices.SortFunc(voters, compareDescending)
 	for lost, all := 0, c.VoterCount(); out.maxRacksDown < len(voters); out.maxRacksDown++ {
-		if lost += voters[out.maxRacksDown]; 2*(all-lost) <= all {
+		lost += voters[out.maxRacksDown]
+		if 2*(all-lost) <= all {
 			break
 		}
 	}

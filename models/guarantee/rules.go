@@ -45,7 +45,8 @@ func ackedReplicasGuarantee(p *producerTraits, t *topicTraits) Guarantee {
 			g.Settings = append(g.Settings, replicationFactorSetting(t))
 		}
 	}
-	if g.Words = "an acknowledged record may have only 1 replica, and is lost if that broker fails"; g.Level > 1 {
+	g.Words = "an acknowledged record may have only 1 replica, and is lost if that broker fails"
+	if g.Level > 1 {
 		g.Words = fmt.Sprintf("an acknowledged record has at least %d replicas, so it survives the permanent loss of %s", g.Level, format.Count(g.Level-1, "broker"))
 	}
 	return g
@@ -310,7 +311,8 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Settings = []string{"client=" + g.names.Library.Name()}
 	case g.commitMode == scenario.CommitBeforeProcessing:
 		out.Level, out.Words = 0, "if a consumer crashes, the records that it has fetched but not processed are skipped"
-		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {
+		out.Settings = []string{"commit=before_processing"}
+		if g.delivery == scenario.AtMostOnce {
 			out.Settings = []string{"delivery=at_most_once"}
 		}
 	case g.storesOffsetsEarly:

@@ -27,7 +27,8 @@ func TrafficIntoTopic(spec *scenario.Spec, topic int) (feeds []ProducerTraffic) 
 			feeds = append(feeds, pt)
 		}
 		for i := range spec.Groups {
-			if g := &spec.Groups[i]; g.Forward != nil && depth < len(spec.Groups) && slices.Contains(g.Topics, pt.TopicIndex) {
+			g := &spec.Groups[i]
+			if g.Forward != nil && depth < len(spec.Groups) && slices.Contains(g.Topics, pt.TopicIndex) {
 				forwarded := pt
 				forwarded.TopicIndex = *g.Forward
 				follow(forwarded, depth+1)

@@ -68,7 +68,8 @@ func (m *Machines) CountRequest(now sim.Time, b int) {
 
 func (r *brokerResources) advanceWarmup(now sim.Time) {
 	elapsed := now.Sub(r.jit.updatedAt)
-	if r.jit.backlog++; elapsed < jitUpdateInterval {
+	r.jit.backlog++
+	if elapsed < jitUpdateInterval {
 		return
 	}
 	w := JITWarmupOf(r.hardware)

@@ -218,7 +218,8 @@ func TestClustersShareNoMachine(t *testing.T) {
 	brokers := colocatedBrokers()
 	m, second := newMachines(brokers), len(brokers)
 	m.AddCluster(brokers)
-	if got := [...]int{m.SharedCPUID(1), m.SharedCPUID(second), m.SharedCPUID(second + 1)}; got != [...]int{0, second, second} {
+	got := [...]int{m.SharedCPUID(1), m.SharedCPUID(second), m.SharedCPUID(second + 1)}
+	if got != [...]int{0, second, second} {
 		t.Errorf("the brokers run on the cores of brokers %v", got)
 	}
 }

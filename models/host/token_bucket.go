@@ -65,7 +65,8 @@ func (b *TokenBucket) MaxAmountIn(seconds float64) float64 {
 // exceed MaxAmountIn(seconds).
 func (b *TokenBucket) Advance(seconds, amount float64) {
 	// Comparisons are much faster here than min and max, which must handle NaN and -0.
-	switch b.credit = b.credit + float64(seconds*b.BaseRate) - amount; {
+	b.credit = b.credit + float64(seconds*b.BaseRate) - amount
+	switch {
 	case b.credit >= b.Capacity:
 		b.credit = b.Capacity
 	case b.credit <= 0:

@@ -76,7 +76,8 @@ func (s *WriteStalls) advanceTo(h *scenario.Hardware, now sim.Time) {
 	for ; s.nextStart <= now; s.nextStart = s.nextStart.Add(scenario.WriteStallPeriod) {
 		_, s.quantile = math.Modf(s.quantile + s.quantileStep)
 		stall := s.currentLength(h) + BacklogStall(h, float64(s.backlogBytes)/scenario.WriteStallPeriod.Seconds())
-		if s.backlogBytes = 0; stall > 0 {
+		s.backlogBytes = 0
+		if stall > 0 {
 			s.end = s.nextStart.Add(min(stall, scenario.MaxWriteStall))
 		}
 	}

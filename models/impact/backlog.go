@@ -75,7 +75,8 @@ func mergeBacklogs(partitions []batch.PartitionImpact, backlogs []batch.StallBac
 	for _, instance := range slices.Sorted(maps.Keys(startsByInstance)) {
 		merged.FlushStarts = append(merged.FlushStarts, estimateRange(startsByInstance[instance]))
 	}
-	if slices.Sort(intervals); len(intervals) > 0 {
+	slices.Sort(intervals)
+	if len(intervals) > 0 {
 		merged.BatchInterval = intervals[(len(intervals)-1)/2]
 	}
 	return merged

@@ -41,7 +41,8 @@ func TestBaselineOfBusyTopicHasRealRatePerInstance(t *testing.T) {
 func TestGroupBaselineKeepsRateThatRangesMakeAffordable(t *testing.T) {
 	const ratePerPartition = unit.Rate(16384)
 	spec, scale := busyTopicSampler(t, "786432/s").groupBaselineSpec(0, 0, ratePerPartition, 0)
-	if rate := spec.Producers[0].Rate.Peak; scale != 1 || rate != ratePerPartition*unit.Rate(spec.Topics[0].Partitions) {
+	rate := spec.Producers[0].Rate.Peak
+	if scale != 1 || rate != ratePerPartition*unit.Rate(spec.Topics[0].Partitions) {
 		t.Errorf("the rate is %v, scaled down by %v", rate, scale)
 	}
 }

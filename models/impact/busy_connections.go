@@ -148,7 +148,8 @@ func (r *reducedDegradation) matchBusiestFetcher() {
 		r.placeTopics(r.spec.Seed + n)
 		for _, threads := range threadCounts {
 			highest, mean := r.simulatedFetcherLoad(threads)
-			if e := max(math.Abs(highest-wanted), math.Abs(mean-wantedMean), wanted*r.networkError()); e < smallestError && smallestError > tolerance*wanted {
+			e := max(math.Abs(highest-wanted), math.Abs(mean-wantedMean), wanted*r.networkError())
+			if e < smallestError && smallestError > tolerance*wanted {
 				best, config.ReplicaFetchers, smallestError = n, threads, e
 			}
 		}

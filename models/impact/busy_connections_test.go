@@ -29,7 +29,8 @@ producers: [{name: p, topic: t, instances: 48, rate: 1920 MB/s, record_size: 1 K
 		r := (&Sampler{spec: spec, sampleCount: 1}).reduceDegradedCluster(d, 0)
 		r.matchBusiestFetcher()
 		got, _ := r.simulatedFetcherLoad(r.spec.Clusters[0].Config.ReplicaFetchers)
-		if want := 8 * partitionLoad / float64(followers); !(math.Abs(got-want) <= 1.01*partitionLoad) || len(r.keptBrokerIDs) == brokers {
+		want := 8 * partitionLoad / float64(followers)
+		if !(math.Abs(got-want) <= 1.01*partitionLoad) || len(r.keptBrokerIDs) == brokers {
 			t.Errorf("the busiest fetcher of %d brokers carries %g bytes/s, want %g", len(r.keptBrokerIDs), got, want)
 		}
 	}

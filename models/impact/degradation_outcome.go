@@ -95,7 +95,8 @@ const (
 func (q *sampledQueue) deficit() float64 {
 	var length, longestAtFirst int64
 	for i := range q.in {
-		switch length += q.in[i] - q.out[i]; {
+		length += q.in[i] - q.out[i]
+		switch {
 		case i < warmupIntervals:
 			longestAtFirst = max(longestAtFirst, length)
 		case i >= 2*warmupIntervals && length <= longestAtFirst:
@@ -192,7 +193,8 @@ func (r *reducedDegradation) isLagBoundedByAcks(topic int, replicated *batch.Pro
 }
 
 func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
-	if l.partitionCount++; l.writes == nil {
+	l.partitionCount++
+	if l.writes == nil {
 		l.writes, l.reads = map[int]*sampledQueue{}, map[int]*sampledQueue{}
 	}
 	queue := func(all map[int]*sampledQueue, client int) *sampledQueue {
@@ -288,7 +290,8 @@ func partitionClasses(placement [][]int, roleOfBroker func(id int) role) [][4]ro
 		}
 	}
 	for p, replicas := range placement {
-		if classes[p][0] = classes[p][1] + " alone"; hasDegradedFollower[replicas[0]] {
+		classes[p][0] = classes[p][1] + " alone"
+		if hasDegradedFollower[replicas[0]] {
 			classes[p][0] = classes[p][1] + " behind others"
 		}
 	}
@@ -361,7 +364,8 @@ func (r *reducedDegradation) scaleUpReads(g int, sample *degradationSample, lead
 		DeliveryWaitsByTopic: slices.Repeat([]LatencyWaits{{names: names}}, len(r.Topics)), LagWaits: LatencyWaits{[]weightedWaits{{sample.groups[g].lagWaits, 1}}, names},
 	}
 	hasBacklog := out.HasFetchLimit()
-	if lag := sample.groups[g].lagTime; hasBacklog && lag != nil && slices.ContainsFunc(r.Faults, func(f scenario.Fault) bool { return f.Loss > 0 }) {
+	lag := sample.groups[g].lagTime
+	if hasBacklog && lag != nil && slices.ContainsFunc(r.Faults, func(f scenario.Fault) bool { return f.Loss > 0 }) {
 		// A record that waits longer than the faults last has spent at least the difference after their end.
 		out.BackoffAfterFaults = max(0, time.Duration(lag.Max())-r.spec.Duration)
 	}

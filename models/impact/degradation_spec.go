@@ -90,7 +90,8 @@ func (r *reducedDegradation) setDuration(d time.Duration) {
 	for i := range r.spec.Faults {
 		r.spec.Faults[i].Duration = d
 	}
-	if c := &r.spec.Clusters[0].Config; r.AfterISRShrink { // Let followers leave the ISR within the warm-up. That takes up to 1.5 times the limit.
+	c := &r.spec.Clusters[0].Config
+	if r.AfterISRShrink { // Let followers leave the ISR within the warm-up. That takes up to 1.5 times the limit.
 		c.ReplicaLagTimeMax = min(r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax, r.spec.Warmup/2)
 		c.ReplicaFetchWaitMax = min(c.ReplicaFetchWaitMax, c.ReplicaLagTimeMax/2)
 	}
@@ -362,7 +363,8 @@ func (r *reducedDegradation) addGroups() {
 				groupCounts[t]++
 			}
 		}
-		if g.Members = min(max(1, original.Members), partitions); g.Members > 0 {
+		g.Members = min(max(1, original.Members), partitions)
+		if g.Members > 0 {
 			r.spec.Groups, r.groupIndexes = append(r.spec.Groups, g), append(r.groupIndexes, i)
 		}
 	}
@@ -386,7 +388,8 @@ func (r *reducedDegradation) addFaults() {
 		case len(original.Between[1]) == 0:
 			sides[1] = r.otherNodes(sides[0])
 		}
-		if f.Between = sides; len(sides[0]) > 0 && len(sides[1]) > 0 {
+		f.Between = sides
+		if len(sides[0]) > 0 && len(sides[1]) > 0 {
 			r.spec.Faults = append(r.spec.Faults, f)
 		}
 	}
@@ -396,11 +399,13 @@ func (r *reducedDegradation) renumberTargets(targets []scenario.Target) (renumbe
 	for _, t := range targets {
 		switch t.Kind { //nolint:exhaustive // other targets have the same numbers in both scenarios
 		case scenario.TargetBroker:
-			if t.Node = slices.Index(r.keptBrokerIDs, t.Node) + 1; t.Node == 0 {
+			t.Node = slices.Index(r.keptBrokerIDs, t.Node) + 1
+			if t.Node == 0 {
 				continue
 			}
 		case scenario.TargetGroupMember:
-			if t.Group = slices.Index(r.groupIndexes, t.Group); t.Group < 0 {
+			t.Group = slices.Index(r.groupIndexes, t.Group)
+			if t.Group < 0 {
 				continue
 			}
 			if t.Node > 0 {

@@ -32,7 +32,8 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers), minReducedBrokers))
 	}
 	partitions := len(k.replicaAssignment(topic.ReplicationFactor, topic.ReplicationFactor))
-	if n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions); n < partitions {
+	n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions)
+	if n < partitions {
 		k.sharingMemberCount = n
 	}
 }
@@ -42,7 +43,8 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 func (k *sampleKey) partitionsForLeaderShare(brokerCount int) int {
 	led, affected := 0, 0
 	for _, c := range k.placementClasses {
-		if affected += k.partitionCountForPlacement(c); c[0] != 0 {
+		affected += k.partitionCountForPlacement(c)
+		if c[0] != 0 {
 			led += k.partitionCountForPlacement(c)
 		}
 	}

@@ -149,13 +149,15 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 	}
 	// A late consumer may catch up before a late producer instance writes the oldest record. An outage has only
 	// one end, so its lag counts as visible if the consumer was late for most of the delay.
-	if delay, lag := read.LongestDeliveryDelay, read.LongestLag; lag.To-lag.From > maxHealthyResponseGap && 2*lag.To > delay.From+delay.To {
+	delay, lag := read.LongestDeliveryDelay, read.LongestLag
+	if lag.To-lag.From > maxHealthyResponseGap && 2*lag.To > delay.From+delay.To {
 		from = min(from, max(lag.From, delay.From))
 	}
 	if t.toIncidentInterval(stall) != (TimeInterval{}) && stall.From < read.LongestDeliveryDelay.To {
 		// The oldest record need not be the first in the log. If the consumer has just found the leader, the
 		// records of all instances have been waiting for it.
-		if gap := read.LongestFetchGap; gap.From < stall.From+maxHealthyResponseGap && (read.LongestDeliveryDelay.To-gap.To).Abs() < maxHealthyResponseGap {
+		gap := read.LongestFetchGap
+		if gap.From < stall.From+maxHealthyResponseGap && (read.LongestDeliveryDelay.To-gap.To).Abs() < maxHealthyResponseGap {
 			from = min(from, stall.To)
 		}
 		from = max(from, min(stall.To, read.LongestDeliveryDelay.To))

@@ -17,7 +17,8 @@ import (
 // a client.rack only if it fetches from followers, and the caller chooses its zones.
 func withGenericRack(spec *scenario.Spec, g scenario.Group) scenario.Group {
 	usesFollowers := spec.FetchesFromFollowers(&g)
-	if g.Location = nil; !usesFollowers { // A reduced scenario has one region.
+	g.Location = nil
+	if !usesFollowers { // A reduced scenario has one region.
 		g.Config.Rack = ""
 		return g
 	}
@@ -38,7 +39,8 @@ func (s *Sampler) placeFollowerReaders(spec *scenario.Spec, k *sampleKey) {
 		if !fetchesFromFollowers(g) {
 			continue
 		}
-		if racks := c.Racks(); len(k.faults) == 0 {
+		racks := c.Racks()
+		if len(k.faults) == 0 {
 			spec.Groups[i].Zones = []string{racks[min(1, len(racks)-1)]} // The first rack leads more than its share of a few partitions.
 			c.Config.ReplicaFetchWaitMax = min(c.Config.ReplicaFetchWaitMax, s.fetcherWakeUpInterval(s.spec.Topics[k.topicIndex].Cluster))
 			continue

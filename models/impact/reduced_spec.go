@@ -106,7 +106,8 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	}
 	for i := range spec.Groups {
 		keepShareStateWritable(&spec.Groups[i], k.affectedBrokerCount, len(s.spec.Clusters[original.Cluster].Brokers))
-		if g := &spec.Groups[i]; slices.ContainsFunc(k.faults, isPartition) {
+		g := &spec.Groups[i]
+		if slices.ContainsFunc(k.faults, isPartition) {
 			g.Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
 		} else if clientrules.AwaitsCommits(g) {
 			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
@@ -141,7 +142,8 @@ func waitsOnlyInReducedCluster(spec *scenario.Spec, g *scenario.Group) bool {
 func (c *topicClients) shortenIdleFetches(reduced []scenario.Group) {
 	const busyFetchWait = 100 * time.Millisecond // short compared with the backoffs between the attempts
 	for i := range reduced {
-		if config := &reduced[i].Config; c.needsShortFetches[i] {
+		config := &reduced[i].Config
+		if c.needsShortFetches[i] {
 			config.FetchMaxWait = min(config.FetchMaxWait, busyFetchWait)
 		}
 	}

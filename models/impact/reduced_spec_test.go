@@ -29,7 +29,8 @@ consumers: [{group: g, topics: [t], client: franz-go, members: 2, processing: 1 
 			t.Errorf("the reduced cluster has %d brokers, want %d", got, brokers)
 		}
 		for _, replicas := range spec.Topics[0].Assignment {
-			if distinct := slices.Compact(slices.Sorted(slices.Values(replicas))); len(distinct) != 3 || distinct[2] > brokers {
+			distinct := slices.Compact(slices.Sorted(slices.Values(replicas)))
+			if len(distinct) != 3 || distinct[2] > brokers {
 				t.Errorf("a partition has the replicas %v, want 3 different brokers out of %d", replicas, brokers)
 			}
 		}

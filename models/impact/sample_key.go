@@ -266,7 +266,8 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 	for _, c := range incident.PlacementClasses {
 		affected := 0
 		for i := range len(c) {
-			if highestInClasses = max(highestInClasses, int(c[i])); c[i] != 0 {
+			highestInClasses = max(highestInClasses, int(c[i]))
+			if c[i] != 0 {
 				affected++
 			}
 		}

@@ -109,7 +109,8 @@ func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *
 	reduced.Topics, reduced.Producers, reduced.Groups = slices.Clone(reduced.Topics), slices.Clone(reduced.Producers), slices.Clone(reduced.Groups)
 	reduced.Topics[0].Name = s.spec.Topics[topic].Name
 	for at, i := range s.topicClientsByIndex[topic].producerIndexes {
-		if kind := s.topicClientsByIndex[topic].configIndexByProducer[at]; slices.Index(s.topicClientsByIndex[topic].configIndexByProducer, kind) == at {
+		kind := s.topicClientsByIndex[topic].configIndexByProducer[at]
+		if slices.Index(s.topicClientsByIndex[topic].configIndexByProducer, kind) == at {
 			reduced.Producers[kind].Name = s.spec.Producers[i].Name
 		}
 	}
@@ -118,7 +119,8 @@ func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *
 		if !slices.Contains(s.spec.Groups[i].Topics, topic) {
 			continue
 		}
-		if kind := s.topicClientsByIndex[topic].configIndexByGroup[at]; slices.Index(s.topicClientsByIndex[topic].configIndexByGroup, kind) == at {
+		kind := s.topicClientsByIndex[topic].configIndexByGroup[at]
+		if slices.Index(s.topicClientsByIndex[topic].configIndexByGroup, kind) == at {
 			for n, c := range followerCopiesOf(reduced.Groups, kind) {
 				reduced.Groups[c].Name = followerCopyName(s.spec.Groups[i].Name, n+1)
 			}
@@ -184,7 +186,8 @@ func (p faultPhrase) simultaneous(count int) string {
 
 // followedBy returns the phrase with text appended to each of its forms.
 func (p faultPhrase) followedBy(text string) faultPhrase {
-	if p.one += text; p.several != "" {
+	p.one += text
+	if p.several != "" {
 		p.several += text
 	}
 	return p

@@ -167,7 +167,8 @@ func TestSamplersShareCache(t *testing.T) {
 	sample(strings.ReplaceAll(lowLoadScenario, "acks: 1", "acks: all"), Options{Cache: &cache})
 	sample(lowLoadScenario, Options{Cache: &cache})
 	simulated = 0
-	if shared := sample(other, Options{Cache: &cache, SamplesPerIncident: 24}); simulated > 0 || !reflect.DeepEqual(shared, alone) {
+	shared := sample(other, Options{Cache: &cache, SamplesPerIncident: 24})
+	if simulated > 0 || !reflect.DeepEqual(shared, alone) {
 		t.Errorf("%d runs are simulated again, for %+v; alone %+v", simulated, shared[0].Draws, alone[0].Draws)
 	}
 	idle := func() float64 {
@@ -247,11 +248,13 @@ func TestReplayReproducesSampledProduceStall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if stall := observedValue(t, &run, "produce.stall"); !(math.Abs(stall-(outcomes[0].ProduceStall.To-outcomes[0].ProduceStall.From).Seconds()) <= 1e-6) {
+	stall := observedValue(t, &run, "produce.stall")
+	if !(math.Abs(stall-(outcomes[0].ProduceStall.To-outcomes[0].ProduceStall.From).Seconds()) <= 1e-6) {
 		t.Errorf("the replay has a stall of %v s, the outcome %+v", stall, outcomes[0].ProduceStall)
 	}
 	what := DescribeFaults([]scenario.Fault{{Kind: scenario.BrokerCrash}})
-	if sampled := sampler.SampledIncidents(); len(sampled) != 1 || sampled[0].What != what || len(sampled[0].Draws) != 1 {
+	sampled := sampler.SampledIncidents()
+	if len(sampled) != 1 || sampled[0].What != what || len(sampled[0].Draws) != 1 {
 		t.Errorf("bought: %+v, want a broker's death, once", sampled)
 	}
 }

@@ -27,7 +27,8 @@ type ShareCollapse struct {
 func (c *ShareCollapse) MeanTimeToOnset() time.Duration {
 	exposure, count := time.Duration(0), 0
 	for _, onset := range c.Onsets {
-		if exposure += min(onset, c.SampleDuration); onset != scenario.Forever {
+		exposure += min(onset, c.SampleDuration)
+		if onset != scenario.Forever {
 			count++
 		}
 	}

@@ -41,7 +41,8 @@ func chooseRepresentatives(profiles []profile, limit int) []int {
 	limit = max(limit, len(bySettings)+limit/2)
 	cells := bySettings
 	for step := finestStep; step < coarsestStep; step *= stepRatio {
-		if finer := divideIntoCells(bySettings, func(i int) string { return profiles[i].cellAt(step) }); len(finer) <= limit {
+		finer := divideIntoCells(bySettings, func(i int) string { return profiles[i].cellAt(step) })
+		if len(finer) <= limit {
 			cells = finer
 			break
 		}

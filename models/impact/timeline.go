@@ -266,7 +266,8 @@ func configuredFaultIntervals(spec *scenario.Spec) map[time.Duration]bool {
 	isRandom := func(f scenario.Fault) bool { return f.Process != nil }
 	waits, instants := make(map[time.Duration]bool), batch.FaultBoundaryTimes(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution && f.Process.Duration.Mean <= maxUnroundedWait {
+		f := &spec.Faults[i]
+		if isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution && f.Process.Duration.Mean <= maxUnroundedWait {
 			waits[f.Process.Duration.Mean] = true
 		}
 	}

@@ -57,7 +57,8 @@ func (g *topicFlowGraph) addEvacuation(spec *scenario.Spec, f *scenario.Fault) {
 	}
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
-			if to := spec.EvacuationTopic(&spec.Producers[i], t, f.To); spec.Topics[t].Cluster == f.Target.Cluster && to >= 0 {
+			to := spec.EvacuationTopic(&spec.Producers[i], t, f.To)
+			if spec.Topics[t].Cluster == f.Target.Cluster && to >= 0 {
 				g.addEdge(t, to)
 			}
 		}

@@ -45,7 +45,8 @@ func (t *compressedTimeline) stallPhases(partitions []batch.PartitionImpact, o *
 		if p.From > end { // A stall begins, shortly before the fault that causes it.
 			from = min(from, t.toIncidentInterval(batch.Interval{From: p.From, To: scenario.Forever}).From)
 		}
-		if end = p.To; len(phases) == 0 || phases[len(phases)-1].Event != p.Event {
+		end = p.To
+		if len(phases) == 0 || phases[len(phases)-1].Event != p.Event {
 			phases = append(phases, StallPhase{from, p.Event})
 		}
 	}
@@ -158,7 +159,8 @@ func (w LatencyWaits) Observations() (all []wait.Observation) {
 	total := 0.0
 	for _, s := range w.samples {
 		for _, o := range s.observations {
-			if o.Weight *= s.factor; o.Weight > 0 {
+			o.Weight *= s.factor
+			if o.Weight > 0 {
 				all, total = append(all, w.names.translate(o)), total+o.Weight
 			}
 		}

@@ -79,7 +79,8 @@ func TestGroupBaselineWaitsAddUpToItsFigures(t *testing.T) {
 		for _, o := range waits.Observations() {
 			mean.AddAll(o.Parts, o.Weight)
 		}
-		if want := sample.Mean() / float64(time.Second); !(math.Abs(mean.Total()/want-1) <= 1.0/32) || mean.Of(wait.Processing) == 0 {
+		want := sample.Mean() / float64(time.Second)
+		if !(math.Abs(mean.Total()/want-1) <= 1.0/32) || mean.Of(wait.Processing) == 0 {
 			t.Errorf("the mean parts are %v, want %g s with some processing", mean, want)
 		}
 	}

@@ -61,7 +61,8 @@ func knownLossRateCases() []knownLossRateCase {
 func TestSimulatedLossRateMatchesReference(t *testing.T) {
 	for _, k := range knownLossRateCases() {
 		e := k.replicaSet.simulateLossRate(20_000, 0, 1, nil)
-		if width := math.Log(e.Interval.High / e.Value); !(math.Abs(math.Log(e.Value/k.lossesPerYear)) <= 2*width) || width > 0.2 {
+		width := math.Log(e.Interval.High / e.Value)
+		if !(math.Abs(math.Log(e.Value/k.lossesPerYear)) <= 2*width) || width > 0.2 {
 			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.lossesPerYear, e)
 		}
 		if e.Warning() != "" {
@@ -156,7 +157,8 @@ func TestUnreliableEstimateGetsMoreRuns(t *testing.T) {
 	if enough.Warning() != "" || enough != s.simulateLossRate(enough.RunCount, 0, 1, nil) {
 		t.Errorf("from ten runs on: %+v", enough)
 	}
-	if before := s.simulateLossRate(10, enough.RunCount/4, 1, nil); before.RunCount != enough.RunCount/4 || before.Warning() == "" {
+	before := s.simulateLossRate(10, enough.RunCount/4, 1, nil)
+	if before.RunCount != enough.RunCount/4 || before.Warning() == "" {
 		t.Errorf("it went on to %d runs after %+v", enough.RunCount, before)
 	}
 }

@@ -53,7 +53,8 @@ func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
 	p := newPoolsForOneHourRun(newTestGroup(3, 1, false))
 	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next", schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
 	checkStartMinutes(t, "those that come while nodes start", schedulePods(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
-	if s := nodeMetricsAfterOneHour(p); s.Groups[0].LongestWaitForKubernetesNode != 3*time.Minute || s.ConsumerNodeSeconds != 60*(2*60+2*55+2*54) {
+	s := nodeMetricsAfterOneHour(p)
+	if s.Groups[0].LongestWaitForKubernetesNode != 3*time.Minute || s.ConsumerNodeSeconds != 60*(2*60+2*55+2*54) {
 		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].LongestWaitForKubernetesNode, s.ConsumerNodeSeconds/60)
 	}
 }
@@ -126,7 +127,8 @@ func TestNodesAreNeverOvercommitted(t *testing.T) {
 		}
 		free, held := 0, 0
 		for _, n := range p.pools[0].nodes {
-			if free += 4 - len(n.pods); len(n.pods) > 4 {
+			free += 4 - len(n.pods)
+			if len(n.pods) > 4 {
 				t.Fatalf("%v on one node", n.pods)
 			}
 			for _, m := range n.pods {

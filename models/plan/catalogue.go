@@ -10,11 +10,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/hardware"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -185,7 +185,8 @@ func (c *Catalogue) validate() error {
 		}
 	}
 	for i := range c.Volumes {
-		if v := &c.Volumes[i]; v.Name == "" || v.Throughput <= 0 || v.MaxSize <= 0 || v.PricePerGiBMonth < 0 || v.IOPSPerGiB < 0 || v.PricePerMiB < 0 {
+		v := &c.Volumes[i]
+		if v.Name == "" || v.Throughput <= 0 || v.MaxSize <= 0 || v.PricePerGiBMonth < 0 || v.IOPSPerGiB < 0 || v.PricePerMiB < 0 {
 			problem("volumes[%d] %s: name, price, throughput and largest are required", i, v.Name)
 		}
 	}

@@ -41,7 +41,8 @@ func TestBuiltInCataloguesEqualTheirFilesAsUserInput(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if parsed.isBuiltIn = true; !reflect.DeepEqual(parsed, ProviderCatalogue(provider)) {
+		parsed.isBuiltIn = true
+		if !reflect.DeepEqual(parsed, ProviderCatalogue(provider)) {
 			t.Errorf("the two ways to read the catalogue of %s differ", provider)
 		}
 	}

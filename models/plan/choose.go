@@ -199,7 +199,8 @@ func (c *Catalogue) NextLargerPlan(p *Plan, d *Demand) Plan {
 func (p *Plan) ResizedFor(d *Demand) *Plan {
 	c := p.Catalogue
 	if c.UnsupportedReason(d) == "" {
-		if resized, _ := c.smallestSufficientPlan(p.Machine, p.Disk.Volume, d.candidateClusterSizes(c.brokerLimit())); resized != nil {
+		resized, _ := c.smallestSufficientPlan(p.Machine, p.Disk.Volume, d.candidateClusterSizes(c.brokerLimit()))
+		if resized != nil {
 			return resized
 		}
 	}

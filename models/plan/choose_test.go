@@ -54,7 +54,8 @@ func TestCandidateBrokerCountsGiveEveryBrokerLeaders(t *testing.T) {
 	for zones, want := range map[int][]int{1: {1, 2, 3, 4}, 2: {2, 6, 10}, 3: {3, 6, 12, 15, 21}} {
 		d, n := Demand{Zones: zones}, 0
 		for _, next := range want {
-			if n = d.nextBalancedBrokerCount(n); n != next {
+			n = d.nextBalancedBrokerCount(n)
+			if n != next {
 				t.Errorf("%d zones: %d brokers, want %d", zones, n, next)
 			}
 		}

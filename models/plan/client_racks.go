@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // AllGroupsFetchFromFollowers reports whether a scenario has consumer groups, and all of them fetch
@@ -37,7 +37,8 @@ func readShareOf(spec *scenario.Spec, matches func(*scenario.Group) bool) float6
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			bytes := rates[t] * float64(spec.Topics[t].Partitions)
-			if total += bytes; matches(&spec.Groups[i]) {
+			total += bytes
+			if matches(&spec.Groups[i]) {
 				matching += bytes
 			}
 		}

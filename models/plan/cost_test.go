@@ -101,7 +101,8 @@ func TestTransferAndStandbyCosts(t *testing.T) {
 			t.Errorf("%s: transfer costs %v, want %v", c.instanceType, got, want)
 		}
 		// The standby costs as much as the primary cluster, plus one core at 4 to 5 cents per hour.
-		if mirror := (standby.Total() - standby.PriceOf(CostRegionTransfer) - 2*nearest.Total()) / hoursPerMonth; !(mirror >= 0.04 && mirror <= 0.05) {
+		mirror := (standby.Total() - standby.PriceOf(CostRegionTransfer) - 2*nearest.Total()) / hoursPerMonth
+		if !(mirror >= 0.04 && mirror <= 0.05) {
 			t.Errorf("%s: the mirror costs %g per hour", c.instanceType, mirror)
 		}
 	}
@@ -139,7 +140,8 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 		stated := c.BestPlan(&req.Demand)
 		price := stated.Cost.Total()
 		for _, step := range c.findSavings(req, stated) {
-			if price -= step.Saving; !(math.Abs(price-step.Plan.Cost.Total()) <= 1e-6) {
+			price -= step.Saving
+			if !(math.Abs(price-step.Plan.Cost.Total()) <= 1e-6) {
 				t.Errorf("%s: the savings leave %g, but the plan costs %g", provider, price, step.Plan.Cost.Total())
 			}
 		}
@@ -180,7 +182,8 @@ func TestEveryInstanceTypeIsHardware(t *testing.T) {
 	t.Parallel()
 	for _, provider := range hardware.Providers() {
 		for _, m := range ProviderCatalogue(provider).Machines {
-			if h, found := scenario.HardwareByName(m.Name); !found || ProviderOf(h) != provider || h.Cores != m.Cores || h.LocalDiskSize() != m.LocalDiskSize {
+			h, found := scenario.HardwareByName(m.Name)
+			if !found || ProviderOf(h) != provider || h.Cores != m.Cores || h.LocalDiskSize() != m.LocalDiskSize {
 				t.Errorf("%s of %s is %+v", m.Name, provider, h)
 			}
 		}

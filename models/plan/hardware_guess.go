@@ -47,7 +47,8 @@ func peakTraffic(spec *scenario.Spec, cluster int) Demand {
 		PeakIngress: unit.ByteRate(in), ReplicationFactor: written / in, ConsumerGroupsPerByte: read / in,
 		Partitions: max(1, int(math.Round(replicas*in/written))), ToleratedFailure: ZoneLost, TLSShare: spec.TLSShare(cluster),
 	}
-	if d.SetZoneCountFromCluster(&spec.Clusters[cluster]); d.ReplicationFactor < 2 {
+	d.SetZoneCountFromCluster(&spec.Clusters[cluster])
+	if d.ReplicationFactor < 2 {
 		d.ToleratedFailure = Healthy
 	}
 	return d

@@ -38,7 +38,8 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 		if !known || u.Load <= old.Load {
 			continue
 		}
-		if room := max(0, u.Capacity*u.MaxUtilization-old.Load) / (u.Load - old.Load); !u.State.IsRecovery() {
+		room := max(0, u.Capacity*u.MaxUtilization-old.Load) / (u.Load - old.Load)
+		if !u.State.IsRecovery() {
 			fit.MaxWorkloadMultiple = min(fit.MaxWorkloadMultiple, room)
 		} else if room < fit.MaxWorkloadMultipleForRecovery {
 			fit.RecoveryBottleneck, fit.MaxWorkloadMultipleForRecovery = u, room

@@ -85,8 +85,10 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 		partition.Kind = HotPartition
 		partition.Evidence = speed + ", and each partition has only one consumer. The keys send " + format.SignificantPercent(share, 2) + " of the topic's records to that partition."
 	}
-	if group.Used = busiestMemberLoad(g, counts, records) / rate; group.Used > partition.Used {
-		if f.add(group); partition.Kind != HotPartition {
+	group.Used = busiestMemberLoad(g, counts, records) / rate
+	if group.Used > partition.Used {
+		f.add(group)
+		if partition.Kind != HotPartition {
 			return
 		}
 	}

@@ -70,7 +70,8 @@ func (f *limitFinder) addConnectionLimit(l Limit) {
 	const nearlySaturated = 0.9 // a judgement call
 	var busiest *Limit
 	for i := range f.limits {
-		if x := &f.limits[i]; (x.IsNetwork() || x.Kind == ReplicaFetchers) && (busiest == nil || x.Used >= busiest.Used) {
+		x := &f.limits[i]
+		if (x.IsNetwork() || x.Kind == ReplicaFetchers) && (busiest == nil || x.Used >= busiest.Used) {
 			busiest = x
 		}
 	}

@@ -55,7 +55,8 @@ func (f *limitFinder) retainedRates(peak time.Duration) [][]retainedRate {
 		if c.IsTiered() {
 			window, _ = c.LocalRetention()
 		}
-		if window = max(window, time.Second); window > year || f.Spec.IsCleaned(t) { // Time does not limit the log, so use the daily mean.
+		window = max(window, time.Second)
+		if window > year || f.Spec.IsCleaned(t) { // Time does not limit the log, so use the daily mean.
 			window = min(window, day)
 		}
 		for _, i := range f.StreamIndexesByTopic[t] {

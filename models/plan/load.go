@@ -88,7 +88,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		peaks += float64(c.MaxRate(0, c.End())) * size * spec.Duration.Seconds()
 	}
 	d.MeanToPeakRatio, d.RecordSize = bytes/peaks, unit.Bytes(max(1, bytes/records))
-	if d.workload = spec; spec.HasTieredStorage() {
+	d.workload = spec
+	if spec.HasTieredStorage() {
 		d.setStorageTiers()
 	}
 	d.TLSShare, d.followerReadShare = spec.TLSShare(0), partialFollowerReadShare(spec)

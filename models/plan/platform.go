@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -48,7 +48,8 @@ func (c *Catalogue) AdaptDemand(d Demand) Demand {
 		spec := *d.workload
 		spec.Clusters = slices.Clone(spec.Clusters)
 		config, written := &spec.Clusters[0].Config, spec.Clusters[0].Settings
-		if s, isSet := kafkaconfig.FindSetting(written, replicationTLSSetting); !isSet || s.DefaultSource != "" || !c.Platform.Broker.Accepts(s.Name) {
+		s, isSet := kafkaconfig.FindSetting(written, replicationTLSSetting)
+		if !isSet || s.DefaultSource != "" || !c.Platform.Broker.Accepts(s.Name) {
 			config.ReplicationTLS = encryptsReplicas
 		}
 		d.TLSShare = spec.TLSShare(0)
@@ -65,7 +66,8 @@ func (c *Catalogue) withMinTieredRetention(d Demand) Demand {
 	if c.Platform == nil || c.Platform.MinTieredRetention() == 0 || d.TieredBytes == 0 {
 		return d
 	}
-	if d.minTieredRetention = c.Platform.MinTieredRetention(); d.workload != nil {
+	d.minTieredRetention = c.Platform.MinTieredRetention()
+	if d.workload != nil {
 		d.setStorageTiers()
 	} else {
 		d.TieredBytes = max(d.TieredBytes, unit.Bytes(float64(d.meanIngress())*d.minTieredRetention.Seconds()))
@@ -90,7 +92,8 @@ func (c *Catalogue) kafkaVersion(was *scenario.Cluster) scenario.Version {
 	if was != nil {
 		version = was.Version
 	} else if c.Managed != nil {
-		if i := slices.IndexFunc(all, func(v scenario.Version) bool { return strings.HasPrefix(c.Managed.KafkaVersion, v.String()) }); i >= 0 {
+		i := slices.IndexFunc(all, func(v scenario.Version) bool { return strings.HasPrefix(c.Managed.KafkaVersion, v.String()) })
+		if i >= 0 {
 			version = all[i]
 		}
 	}
@@ -126,7 +129,8 @@ func (p *Plan) PlatformNotes(spec *scenario.Spec, l *DailyLoad, d *Demand) (note
 	if a.Version != was.Version {
 		notes = append(notes, fmt.Sprintf("The plan uses Kafka %s, because %s does not offer %s.", a.Version, a.Platform.Name, was.Version))
 	}
-	if hasELR := !a.Version.IsBefore(scenario.V41); was.ELR != hasELR && was.ELR == was.Version.IsBefore(scenario.V41) {
+	hasELR := !a.Version.IsBefore(scenario.V41)
+	if was.ELR != hasELR && was.ELR == was.Version.IsBefore(scenario.V41) {
 		notes = append(notes, fmt.Sprintf("The plan uses eligible_leader_replicas: %t, which is the default of a new Kafka %s cluster.", hasELR, a.Version))
 	}
 	a.BrokerSettings(was)
@@ -173,7 +177,8 @@ func (l *DailyLoad) topic(d *Demand) *scenario.Topic {
 	t := &scenario.Topic{Name: "events", Config: kafkaconfig.DefaultTopicConfig()}
 	t.Config.RetentionTime = l.Retention
 	minISR := scenario.Setting{Name: minISRSetting, Value: strconv.Itoa(d.MinInSyncReplicas()), DefaultSource: "the plan"}
-	if t.Settings = platform.WithMillis([]scenario.Setting{minISR}, "retention.ms", l.Retention); l.LocalRetention > 0 {
+	t.Settings = platform.WithMillis([]scenario.Setting{minISR}, "retention.ms", l.Retention)
+	if l.LocalRetention > 0 {
 		t.Settings = withTiering(t.Settings, &t.Config, min(l.LocalRetention, l.Retention))
 	}
 	return t

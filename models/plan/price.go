@@ -19,7 +19,8 @@ func ProviderOf(h *scenario.Hardware) string {
 // FindInstanceType returns the catalogue's entry for the hardware, or nil. It also finds the MSK
 // broker that runs on an EC2 type, and the reverse.
 func (c *Catalogue) FindInstanceType(h *scenario.Hardware) *InstanceType {
-	if i := slices.IndexFunc(c.Machines, func(m InstanceType) bool { return BaseTypeName(m.Name) == BaseTypeName(h.InstanceType()) }); i >= 0 {
+	i := slices.IndexFunc(c.Machines, func(m InstanceType) bool { return BaseTypeName(m.Name) == BaseTypeName(h.InstanceType()) })
+	if i >= 0 {
 		return &c.Machines[i]
 	}
 	return nil
@@ -57,8 +58,11 @@ func (c *Catalogue) PriceCluster(d *Demand, cluster *scenario.Cluster, diskSize 
 	if m := c.FindInstanceType(h); m != nil {
 		p = new(c.planWithSize(m, c.volumeOf(m, h), &s))
 		p.Disk.Throughput = h.DiskWrite
-	} else if p = c.cheapestPlanOfSize(s); p == nil {
-		return nil
+	} else {
+		p = c.cheapestPlanOfSize(s)
+		if p == nil {
+			return nil
+		}
 	}
 	if p.Disk.Volume != nil && diskSize > 0 {
 		p.Disk.Size = diskSize
@@ -111,7 +115,8 @@ func (c *Catalogue) volumeOf(m *InstanceType, h *scenario.Hardware) *VolumeType 
 
 func (c *Catalogue) cheapestPlanOfSize(s candidateClusterSize) (cheapest *Plan) {
 	for i := range c.Machines {
-		if p, _ := c.cheapestPlanFor(&c.Machines[i], []candidateClusterSize{s}); p != nil && (cheapest == nil || p.Cost.Total() < cheapest.Cost.Total()) {
+		p, _ := c.cheapestPlanFor(&c.Machines[i], []candidateClusterSize{s})
+		if p != nil && (cheapest == nil || p.Cost.Total() < cheapest.Cost.Total()) {
 			cheapest = p
 		}
 	}

@@ -138,7 +138,8 @@ consumers:
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
-	if billing, stats := d.ConsumersForGroup(spec, &spec.Groups[0]), d.ConsumersForGroup(spec, &spec.Groups[1]); billing != 8 || stats != 20 {
+	billing, stats := d.ConsumersForGroup(spec, &spec.Groups[0]), d.ConsumersForGroup(spec, &spec.Groups[1])
+	if billing != 8 || stats != 20 {
 		t.Errorf("%d and %d members, want 8 and 20", billing, stats)
 	}
 	if all := float64(d.MinConsumers()) * d.ConsumerGroupsPerByte; all != 28 {

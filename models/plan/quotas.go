@@ -51,7 +51,8 @@ func ProviderQuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		}
 		c, f := ProviderCatalogue(entry.Provider), newLimitFinder(spec, new(workload.PartitionFractionCache))
 		b := CapacityWithLimits(c, h)
-		if f.addPartitionQuotas(&b); len(spec.Clusters) == 1 {
+		f.addPartitionQuotas(&b)
+		if len(spec.Clusters) == 1 {
 			f.addBrokerLimits(&b)
 		}
 		worst := Limit{Used: 1 + 1e-9}

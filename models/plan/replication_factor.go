@@ -35,7 +35,8 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 	}
 	if required > 0 && (d.ReplicationFactor > least || reason == "") {
 		reason = fmt.Sprintf("replication factor %g, which gives %.1f nines of durability against independent disk failures", d.ReplicationFactor, d.durabilityNines())
-		if fewer := *d; d.ReplicationFactor > 1 {
+		fewer := *d
+		if d.ReplicationFactor > 1 {
 			fewer.ReplicationFactor--
 			reason += fmt.Sprintf("; %g would give %.1f", fewer.ReplicationFactor, fewer.durabilityNines())
 		}

@@ -73,7 +73,8 @@ func UncompressedShare(spec *scenario.Spec) float64 {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		bytes := p.Rate.PeakWithoutBursts() * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
-		if all += bytes; IsCompressible(p) {
+		all += bytes
+		if IsCompressible(p) {
 			uncompressed += bytes
 		}
 	}
@@ -148,7 +149,8 @@ func (s *savingSearch) try(kind SavingKind, d Demand, p *Plan) {
 func bufferSettingsFor(spec *scenario.Spec, brokers int, loadFactor float64) (settings string, ok bool) {
 	resized := withBrokerCount(spec, brokers)
 	l := resized.ReplicationLoad(0)
-	if l.BytesPerSecond *= loadFactor; l.Utilization() <= scenario.SaturatedConnectionUtilization {
+	l.BytesPerSecond *= loadFactor
+	if l.Utilization() <= scenario.SaturatedConnectionUtilization {
 		return "", true
 	}
 	l.Window = resized.Clusters[0].Windows().Send(-1)
@@ -188,7 +190,8 @@ func (c *Catalogue) FindClusterSavings(req *SizingRequest, spec *scenario.Spec, 
 	}
 	var cheapest *Plan
 	for _, other := range others {
-		if p := other.BestPlan(new(other.AdaptDemand(s.demand))); p != nil && (cheapest == nil || p.Cost.Total() < cheapest.Cost.Total()) {
+		p := other.BestPlan(new(other.AdaptDemand(s.demand)))
+		if p != nil && (cheapest == nil || p.Cost.Total() < cheapest.Cost.Total()) {
 			cheapest = p
 		}
 	}

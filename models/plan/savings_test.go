@@ -22,7 +22,8 @@ producers: [{name: p, topic: t, instances: 12, rate: 240 MB/s, record_size: 1 KB
 		loadFactor        float64
 		needsSettings, ok bool
 	}{{12, 1, false, true}, {3, 1, true, true}, {3, 0.4, false, true}, {3, 50, true, false}} {
-		if settings, ok := bufferSettingsFor(spec, c.brokers, c.loadFactor); (settings != "") != c.needsSettings || ok != c.ok {
+		settings, ok := bufferSettingsFor(spec, c.brokers, c.loadFactor)
+		if (settings != "") != c.needsSettings || ok != c.ok {
 			t.Errorf("%+v: got %q and %t", c, settings, ok)
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -59,13 +59,15 @@ func (p *Plan) writeConsumers(w *writer.Writer, d *Demand) {
 	w.Linef("    count: %g", d.ConsumerGroupsPerByte)
 	w.Lines("    topics: [events]")
 	w.Linef("    members: %d", p.ConsumersPerGroup)
-	if x := p.KEDASettings(d); d.Autoscaled {
+	x := p.KEDASettings(d)
+	if d.Autoscaled {
 		w.Linef("    autoscaler: {kind: keda, lag_threshold: %d, min: %d, max: %d, "+
 			"ensure_even_distribution_of_partitions: true}", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
 	}
 	w.Linef("    processing: {time: %s us}", format.DecimalToSixPlaces(1e6*float64(d.RecordSize)/float64(d.ConsumerThroughput)))
 	w.Lines("    client: java", "    protocol: cooperative")
-	if config := p.Catalogue.clientTLSConfig(); d.FetchesFromFollowers {
+	config := p.Catalogue.clientTLSConfig()
+	if d.FetchesFromFollowers {
 		w.Linef("    config: {%s}   # each consumer fetches from its zone, and fails with it", strings.Join(append(config, "client.rack: own"), ", "))
 	} else if len(config) > 0 {
 		w.Linef("    config: {%s}", strings.Join(config, ", "))

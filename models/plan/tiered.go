@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka/tiered"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/models/kafka/tiered"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -75,7 +75,8 @@ func (d *Demand) setStorageTiers() {
 			spec.Topics[t].Config.SegmentBytes = min(spec.Topics[t].Config.SegmentBytes, plannedSegmentBytes)
 		}
 	}
-	if scale := float64(d.PeakIngress) / ingress; remote > 0 { // The demand may have been scaled or compressed.
+	scale := float64(d.PeakIngress) / ingress
+	if remote > 0 { // The demand may have been scaled or compressed.
 		d.RetainedBytes, d.TieredBytes, d.UntieredShare = unit.Bytes(scale*local/d.ReplicationFactor), unit.Bytes(scale*remote), untiered/ingress
 		d.tieredSegmentBytes = segments / (ingress - untiered)
 		d.untieredDiskShare = localOnly / max(1, local)
@@ -93,7 +94,8 @@ func (d *Demand) tiersTopic(c *scenario.TopicConfig) bool {
 // SetLocalRetention moves the retained data to object storage, and keeps on the brokers what they
 // receive in the given time. Compacted topics stay on the brokers.
 func (d *Demand) SetLocalRetention(local time.Duration) {
-	if d.LocalRetention = local; d.workload != nil {
+	d.LocalRetention = local
+	if d.workload != nil {
 		d.setStorageTiers()
 		return
 	}

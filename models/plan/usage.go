@@ -125,7 +125,8 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 	}
 	replicas := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n)
 	add(PartitionCount, Healthy, replicas, replicas, float64(b.RecommendedReplicas()))
-	if ingress := float64(d.PeakIngress) / float64(n); b.MaxIngress > 0 && b.MaxEgress > 0 {
+	ingress := float64(d.PeakIngress) / float64(n)
+	if b.MaxIngress > 0 && b.MaxEgress > 0 {
 		add(IngressLimit, Healthy, ingress, 0, float64(b.MaxIngress))
 		add(EgressLimit, Healthy, ingress*(d.ConsumerGroupsPerByte+d.mirrorCount()), 0, float64(b.MaxEgress))
 	}

@@ -15,7 +15,8 @@ import (
 func BrokerCountByAWSGuide(b *BrokerCapacity, d *Demand) int {
 	plain := Demand{PeakIngress: d.PeakIngress, ReplicationFactor: max(1, math.Round(d.ReplicationFactor)), ConsumerGroupsPerByte: math.Round(d.ConsumerGroupsPerByte)}
 	for n := int(plain.ReplicationFactor); ; n++ {
-		if traffic := plain.TrafficPerBroker(n, Healthy); traffic.DiskWrite <= b.DiskWriteRate && traffic.NetworkOut <= b.NetworkRate { // Incoming network traffic is not checked, because the AWS guide counts only outgoing traffic.
+		traffic := plain.TrafficPerBroker(n, Healthy)
+		if traffic.DiskWrite <= b.DiskWriteRate && traffic.NetworkOut <= b.NetworkRate { // Incoming network traffic is not checked, because the AWS guide counts only outgoing traffic.
 			return n
 		}
 	}

@@ -99,7 +99,8 @@ func (a *Alert) InstanceTitle(name string) string {
 func mergeAlertInstances(sum, run []AlertInstance) []AlertInstance {
 	sum = slices.Clone(sum) // Copy the slice first, because a result that was built earlier may still use it.
 	for _, x := range run {
-		if i := slices.IndexFunc(sum, func(y AlertInstance) bool { return y.Name == x.Name && y.Cause == x.Cause }); i >= 0 {
+		i := slices.IndexFunc(sum, func(y AlertInstance) bool { return y.Name == x.Name && y.Cause == x.Cause })
+		if i >= 0 {
 			sum[i].Runs += x.Runs
 		} else {
 			sum = append(sum, x)
@@ -113,7 +114,8 @@ func mergeAlertInstances(sum, run []AlertInstance) []AlertInstance {
 func (a *Alert) DescribeUnmatchedSelectors() string {
 	parts := make([]string, len(a.Unknown))
 	for i, selector := range a.Unknown {
-		if parts[i] = selector; len(a.Nearest[selector]) > 0 {
+		parts[i] = selector
+		if len(a.Nearest[selector]) > 0 {
 			parts[i] += " (nearest: " + strings.Join(a.Nearest[selector], ", ") + ")"
 		}
 	}

@@ -362,7 +362,8 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s.MeasuredWaits, s.waitIndex = slices.Clone(b.waits), b.waitIndex.clone()
 	s.runsWithoutCauses = slices.Clone(b.runsWithoutCauses)
 	s.ChoicesByRun = maps.Clone(b.choicesByRun)
-	if s.waysByMetric = b.ways.means(b.runCount); len(b.runsWithoutCauses) > 0 {
+	s.waysByMetric = b.ways.means(b.runCount)
+	if len(b.runsWithoutCauses) > 0 {
 		s.scaleWaysToMeans()
 	}
 	if len(b.seriesAccumulators) > 0 {

@@ -33,7 +33,8 @@ func (s *Set) TopicsWithLoss(metric string) []string {
 				continue
 			}
 			name := strings.TrimPrefix(step.Name, step.Cluster+":")
-			if isOnPath[name] = true; step.Lost > 0 && !slices.Contains(topics, name) {
+			isOnPath[name] = true
+			if step.Lost > 0 && !slices.Contains(topics, name) {
 				topics = append(topics, name)
 			}
 		}

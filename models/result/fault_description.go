@@ -42,7 +42,8 @@ func (f *Fault) describe(t tense) string {
 	case scenario.DiskLoss:
 		return f.lostPart() + t.are + "lost"
 	case scenario.NetworkPartition:
-		if verb = t.is; f.IsTargetPlural {
+		verb = t.is
+		if f.IsTargetPlural {
 			verb = t.are
 		}
 		return joinLastWithAnd(f.Target) + verb + "cut off from " + joinLastWithAnd(f.Peers)

@@ -93,7 +93,8 @@ func binEdges(low, high float64, logarithmic bool) []float64 {
 		if logarithmic {
 			edge = low * math.Pow(high/low, fraction)
 		}
-		if edge = math.Round(edge); edge > edges[len(edges)-1] && edge < high {
+		edge = math.Round(edge)
+		if edge > edges[len(edges)-1] && edge < high {
 			edges = append(edges, edge)
 		}
 	}

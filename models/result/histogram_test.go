@@ -43,7 +43,8 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 				t.Errorf("edges %v, want %v", h.Edges, c.edges)
 			}
 			m := mustMetric(t, s, c.metric)
-			if first, last := h.Edges[0], h.Edges[len(h.Edges)-1]; first != m.Quantiles[0].Value || last != m.Quantiles[len(m.Quantiles)-1].Value {
+			first, last := h.Edges[0], h.Edges[len(h.Edges)-1]
+			if first != m.Quantiles[0].Value || last != m.Quantiles[len(m.Quantiles)-1].Value {
 				t.Errorf("the bins run from %v to %v, the observations from %+v", first, last, m.Quantiles)
 			}
 		})

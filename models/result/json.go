@@ -81,7 +81,8 @@ const jsonWriteBytes = 64 << 10
 // appendSpaced appends a value with a space after each comma and colon.
 func appendSpaced(out, value []byte) []byte {
 	for _, c := range value {
-		if out = append(out, c); c == ',' || c == ':' {
+		out = append(out, c)
+		if c == ',' || c == ':' {
 			out = append(out, ' ')
 		}
 	}

@@ -42,7 +42,8 @@ func (o *Omission) String() string {
 	labelled := 0
 	for _, name := range o.Metrics {
 		if strings.Contains(name, "{") {
-			if labelled++; labelled > maxLabelled {
+			labelled++
+			if labelled > maxLabelled {
 				continue
 			}
 		}

@@ -13,7 +13,8 @@ func (a *About) OnlyFault() (f *Fault, end time.Duration) {
 	if len(a.Faults) != 1 || len(a.Random) > 0 {
 		return nil, 0
 	}
-	if f = &a.Faults[0]; f.Until == NoEndTime {
+	f = &a.Faults[0]
+	if f.Until == NoEndTime {
 		return f, a.Duration
 	}
 	return f, min(f.Until, a.Duration)

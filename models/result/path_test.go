@@ -73,7 +73,8 @@ func TestOmissionsWithholdOnlyTheZerosOfTheirSteps(t *testing.T) {
 	if p.Lost != 1.5 || p.Steps[2].Duplicated != 5 || p.Steps[0].Duplicated != 0 || p.Steps[3].Lost != 0 {
 		t.Errorf("another count is withheld: %+v", p)
 	}
-	if p = buildWithPath(t, runs[:1]).Paths[0]; p.Lost.Known() || p.Duplicated.Known() {
+	p = buildWithPath(t, runs[:1]).Paths[0]
+	if p.Lost.Known() || p.Duplicated.Known() {
 		t.Errorf("an omitted total is 0: %+v", p)
 	}
 }

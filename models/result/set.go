@@ -143,7 +143,8 @@ type UnfinishedRuns struct {
 }
 
 func (u *UnfinishedRuns) add(elapsed float64) {
-	if u.Runs++; u.Runs == 1 || elapsed < u.MinElapsedSeconds {
+	u.Runs++
+	if u.Runs == 1 || elapsed < u.MinElapsedSeconds {
 		u.MinElapsedSeconds = elapsed
 	}
 }

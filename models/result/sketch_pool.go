@@ -32,7 +32,8 @@ func (gs *groupedSketches) add(s *stats.Sketch) {
 	if gs.runsInLastSketch < gs.runsPerSketch && len(gs.sketches) > 0 {
 		last := gs.sketches[len(gs.sketches)-1]
 		last.Merge(s)
-		if gs.runsInLastSketch++; gs.runsInLastSketch == gs.runsPerSketch {
+		gs.runsInLastSketch++
+		if gs.runsInLastSketch == gs.runsPerSketch {
 			gs.sketches[len(gs.sketches)-1] = last.CompactCopy()
 		}
 		return
@@ -62,7 +63,8 @@ func (gs *groupedSketches) mergeAdjacentSketches() {
 // change, so the copy shares all other sketches.
 func (gs *groupedSketches) clone() groupedSketches {
 	c := *gs
-	if c.sketches = slices.Clone(gs.sketches); gs.runsInLastSketch < gs.runsPerSketch {
+	c.sketches = slices.Clone(gs.sketches)
+	if gs.runsInLastSketch < gs.runsPerSketch {
 		c.sketches[len(c.sketches)-1] = c.sketches[len(c.sketches)-1].CompactCopy()
 	}
 	return c

@@ -44,7 +44,8 @@ func slowPeaksByLabel(observations []Observation) map[string]time.Duration {
 	hasLoss, peaks := map[string]bool{}, map[string]time.Duration{}
 	for i := range observations {
 		if o := &observations[i]; o.Value > 0 {
-			if base, _, _ := strings.Cut(o.Name, "{"); base == metricname.RecordsLostBuffer || base == metricname.RecordsLostExpired {
+			base, _, _ := strings.Cut(o.Name, "{")
+			if base == metricname.RecordsLostBuffer || base == metricname.RecordsLostExpired {
 				hasLoss[o.Name[len(base):]] = true
 			}
 		}

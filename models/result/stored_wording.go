@@ -123,7 +123,8 @@ func (s *Set) storedCauseFacts(stored *CauseFacts, why string, steps []TimelineE
 	}
 	facts := CauseFacts{Form: parseStoredCauseForm(why)}
 	for _, m := range s.LabelledMetrics(metricname.LagTime) {
-		if group, found := LabelValue(m.Name, "group"); found && facts.Form.IsAboutLag() && strings.Contains(why, group+" ") {
+		group, found := LabelValue(m.Name, "group")
+		if found && facts.Form.IsAboutLag() && strings.Contains(why, group+" ") {
 			facts.Groups = append(facts.Groups, group)
 		}
 	}

@@ -50,7 +50,8 @@ func (x *waitIndex) clone() waitIndex {
 // largest. A peak or a lag without labels is the largest of its groups or topics. It returns
 // nil if the model measured no such wait, or if the result was read from a file.
 func (s *Set) MeasuredWait(metric string, statistic wait.Statistic) (largest *wait.Wait) {
-	if _, labels := SplitMetricName(metric); labels == "" && (statistic == wait.Max || metric == metricname.LagTime) {
+	_, labels := SplitMetricName(metric)
+	if labels == "" && (statistic == wait.Max || metric == metricname.LagTime) {
 		for i := range s.MeasuredWaits {
 			w := &s.MeasuredWaits[i]
 			if base, own := SplitMetricName(w.Metric); w.Statistic == statistic && base == metric && own != "" &&

@@ -198,7 +198,8 @@ func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 	}
 	// Start a new map for each time bucket. A bucket is shorter than the backoff, so every request
 	// in the map is still waiting and can be merged into.
-	if current := roundDownToTimeBucket(now, backoff, mergeTimePrecisionBits); src.backingOffRequestsByKey == nil || current != src.backoffBucketStart {
+	current := roundDownToTimeBucket(now, backoff, mergeTimePrecisionBits)
+	if src.backingOffRequestsByKey == nil || current != src.backoffBucketStart {
 		src.backingOffRequestsByKey, src.backoffBucketStart = make(map[callMergeKey]callID), current
 	}
 	key := callMergeKey{requestSourceIndex: c.requestSourceIndex, failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStartedAt, max(backoff, now.Sub(c.requestStartedAt)), mergeTimePrecisionBits)}

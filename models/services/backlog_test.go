@@ -48,7 +48,8 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 					s.run.ClearFault(0, 0, *c.fault)
 				}
 				during, stored = s.runUntil(duration), s.run.StoredCallAndAttemptCount()
-				if after = s.runUntil(time.Hour); !s.run.IsIdle() {
+				after = s.runUntil(time.Hour)
+				if !s.run.IsIdle() {
 					t.Error("calls remain after the backlog has drained")
 				}
 				return during, after, stored
@@ -80,7 +81,8 @@ func compareRequestCounts(t *testing.T, got, want *tally.RequestCounts) {
 		}
 	}
 	// The tolerance of 2 % equals two buckets of the latency histogram.
-	if a, b := float64(got.Latency.Quantile(0.99)), float64(want.Latency.Quantile(0.99)); !(math.Abs(a-b) <= 0.02*b) {
+	a, b := float64(got.Latency.Quantile(0.99)), float64(want.Latency.Quantile(0.99))
+	if !(math.Abs(a-b) <= 0.02*b) {
 		t.Errorf("the p99 latency is %v, and %v without merging", time.Duration(a), time.Duration(b))
 	}
 }

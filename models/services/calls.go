@@ -166,7 +166,8 @@ func (r *Run) onCallArrival(now sim.Time, id callID) {
 // time.
 func (r *Run) startCallOnThread(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if c.threadAcquiredAt = now; !c.isInThreadHolderList {
+	c.threadAcquiredAt = now
+	if !c.isInThreadHolderList {
 		c.isInThreadHolderList, r.callsHoldingThreads = true, append(r.callsHoldingThreads, id)
 	}
 	s := &r.callParticipants[c.executingParticipant]
@@ -183,7 +184,8 @@ func (r *Run) startCallOnThread(now sim.Time, id callID) {
 func (r *Run) onWorkDone(now sim.Time, id callID) {
 	c := &r.calls[id]
 	c.workDoneAt = now
-	if successRate := r.instances[c.instanceIndex].successRate; successRate < 1 && !r.callParticipants[c.executingParticipant].random.Bernoulli(successRate) {
+	successRate := r.instances[c.instanceIndex].successRate
+	if successRate < 1 && !r.callParticipants[c.executingParticipant].random.Bernoulli(successRate) {
 		c.failHere(way.ServiceError)
 		r.finishCall(now, id, false)
 		return

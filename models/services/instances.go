@@ -59,7 +59,8 @@ func (r *Run) InjectFault(now sim.Time, service, number int, fault InstanceFault
 	inst.faults = append(inst.faults, fault)
 	inst.recomputeFaultEffects()
 	if fault.Down {
-		if inst.activeCrashFaultCount++; inst.activeCrashFaultCount == 1 {
+		inst.activeCrashFaultCount++
+		if inst.activeCrashFaultCount == 1 {
 			r.crashInstance(now, i)
 		}
 	}

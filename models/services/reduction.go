@@ -28,7 +28,8 @@ const inPool = -1
 func NewReduction(s *scenario.Service, factor float64, isSeparate func(number int) bool) *Reduction {
 	r := &Reduction{instanceByNumber: make([]int32, s.Instances)}
 	for n := range s.Instances {
-		if r.instanceByNumber[n] = inPool; isSeparate(n) {
+		r.instanceByNumber[n] = inPool
+		if isSeparate(n) {
 			r.instanceByNumber[n], r.threadsByInstance = r.firstPoolInstance, append(r.threadsByInstance, float64(s.Threads)/factor)
 			r.firstPoolInstance++
 		}
@@ -63,12 +64,14 @@ func (r *Run) applyReduction(service int, reduction *Reduction) {
 func (p *callParticipant) nextInstance() int32 {
 	n, count := p.nextRoundRobinInstance, p.instanceCount
 	if r := p.reduction; r != nil {
-		if n, count = r.instanceByNumber[n], int32(len(r.instanceByNumber)); n == inPool {
+		n, count = r.instanceByNumber[n], int32(len(r.instanceByNumber))
+		if n == inPool {
 			n = r.firstPoolInstance + p.nextPoolInstance
 			p.nextPoolInstance = (p.nextPoolInstance + 1) % (p.instanceCount - r.firstPoolInstance)
 		}
 	}
-	if p.nextRoundRobinInstance++; p.nextRoundRobinInstance == count {
+	p.nextRoundRobinInstance++
+	if p.nextRoundRobinInstance == count {
 		p.nextRoundRobinInstance = 0
 	}
 	return p.firstInstanceIndex + n

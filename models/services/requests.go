@@ -107,7 +107,8 @@ func (r *Run) admitToRetryBuffer(now sim.Time, id callID) bool {
 		counts.Dropped += excess
 		counts.DroppedWays.Add(dropped)
 		r.reportOutcome(now, c.requestStartedAt, c.requestSourceIndex, Dropped, excess, dropped)
-		if c.mergedCallCount -= excess; c.mergedCallCount == 0 {
+		c.mergedCallCount -= excess
+		if c.mergedCallCount == 0 {
 			r.freeCall(id)
 			return false
 		}
@@ -126,7 +127,8 @@ func (r *Run) RequestCounts() []tally.RequestCounts {
 	all := make([]RouteCounts, len(r.requestSources))
 	for i := range r.requestSources {
 		src := &r.requestSources[i]
-		if all[i] = (RouteCounts{src.counts, src.busyTime.Seconds()}); src.rollout != nil {
+		all[i] = (RouteCounts{src.counts, src.busyTime.Seconds()})
+		if src.rollout != nil {
 			all[i].Rollout = src.rollout.Counts
 		}
 	}

@@ -33,7 +33,8 @@ func (v *Validator) IsWatching() bool { return v.plan.Validator != nil && !v.Cou
 
 // AddMismatches counts n differences that the validator has seen.
 func (v *Validator) AddMismatches(at time.Duration, n int64) {
-	if v.mismatches += n; v.IsWatching() && v.mismatches >= int64(v.plan.Validator.Mismatches) {
+	v.mismatches += n
+	if v.IsWatching() && v.mismatches >= int64(v.plan.Validator.Mismatches) {
 		v.Counts.HasAlarm, v.Counts.AlarmAt, v.RollbackAt = true, at, at+min(v.plan.RollbackAfter, scenario.Forever-at)
 	}
 }

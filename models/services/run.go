@@ -229,7 +229,8 @@ func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
 	all := make([]tally.Service, len(r.opts.Services))
 	r.callsHoldingThreads = slices.DeleteFunc(r.callsHoldingThreads, func(id callID) bool {
 		c := &r.calls[id]
-		if c.isInThreadHolderList = c.isQueuedOrRunning && c.threadAcquiredAt != sim.Never; c.isInThreadHolderList {
+		c.isInThreadHolderList = c.isQueuedOrRunning && c.threadAcquiredAt != sim.Never
+		if c.isInThreadHolderList {
 			r.recordThreadTime(now, c)
 			c.threadAcquiredAt = max(c.threadAcquiredAt, now)
 		}

@@ -129,7 +129,8 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 	}
 	for i := range spec.Producers {
 		publishes := func(s scenario.Service) bool { return s.Publishes != nil && *s.Publishes == i }
-		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // Skip a producer that belongs to a service, because its rate follows the service's requests.
+		p := &spec.Producers[i]
+		if !slices.ContainsFunc(spec.Services, publishes) { // Skip a producer that belongs to a service, because its rate follows the service's requests.
 			steady("producers."+p.Name, &p.Rate)
 		}
 	}

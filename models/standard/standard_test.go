@@ -99,7 +99,8 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 			// When the load ends the group has caught up: its lag is at most half a second of
 			// traffic.
 			lag, found := set.SeriesByName("lag.records{group=billing}")
-			if end := int((c.Spec.Duration - time.Second - set.Grid.Start) / set.Grid.Step); !found || lag.Mean[end] > 50 {
+			end := int((c.Spec.Duration - time.Second - set.Grid.Start) / set.Grid.Step)
+			if !found || lag.Mean[end] > 50 {
 				t.Errorf("a lag at the end: %+v", lag)
 			}
 		})

@@ -247,11 +247,13 @@ func (e *estimator) disturb(drawn *Disturbance, drawnAt sim.Time) (hits int) {
 	first, last := e.events[0].Time, e.events[len(e.events)-1].Time
 	for i := range e.Disturbances {
 		d := &e.Disturbances[i]
-		if offset := position - d.FirstPosition; d.To <= first || d.From > last || d != drawn && offset-math.Floor(offset) >= d.SessionShare {
+		offset := position - d.FirstPosition
+		if d.To <= first || d.From > last || d != drawn && offset-math.Floor(offset) >= d.SessionShare {
 			continue
 		}
 		for k := int(max(0, d.From-first) / sim.Time(e.Sessions.Every)); k < len(e.events) && e.events[k].Time < d.To; k++ {
-			if at := e.events[k].Time; at >= d.From && (d == drawn && at == drawnAt || e.random.Bernoulli(d.RecordShare)) {
+			at := e.events[k].Time
+			if at >= d.From && (d == drawn && at == drawnAt || e.random.Bernoulli(d.RecordShare)) {
 				e.affect(d, &e.events[k])
 				hits++
 			}

@@ -67,7 +67,8 @@ func TestSessionFollowsKafkaStreams(t *testing.T) {
 		if got := (outcome{n.Total, n.Missing, n.LateRecords, n.WrongByCause}); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
-		if wrong, missing := Compare(Expected(&c.rules, times), s.Results()); int64(wrong) != n.Wrong || int64(missing) != n.Missing {
+		wrong, missing := Compare(Expected(&c.rules, times), s.Results())
+		if int64(wrong) != n.Wrong || int64(missing) != n.Missing {
 			t.Errorf("%s: Compare finds %d wrong and %d missing results, but Score finds %d and %d", name, wrong, missing, n.Wrong, n.Missing)
 		}
 	}
@@ -112,7 +113,8 @@ func TestAggregatorHoldsOnlyOpenSessions(t *testing.T) {
 		t.Errorf("held %d sessions with %d bytes of state, want about %.0f sessions", most, c.StateBytes, open)
 	}
 	// 18,000 sessions have a relative standard error of less than 1 %, and half of them of 1.1 %.
-	if ended := 200_000.0 / 11; !(math.Abs(float64(c.Total)/(ended+182)-1) <= 0.04) || !(math.Abs(float64(c.NoStop)/(ended/2)-1) <= 0.05) || c.Wrong != 0 {
+	ended := 200_000.0 / 11
+	if !(math.Abs(float64(c.Total)/(ended+182)-1) <= 0.04) || !(math.Abs(float64(c.NoStop)/(ended/2)-1) <= 0.05) || c.Wrong != 0 {
 		t.Errorf("%d results, %d without a stop event and %d wrong, want about %.0f, half of them and 0", c.Total, c.NoStop, c.Wrong, ended)
 	}
 	if delay := time.Duration(c.Delay.Max()); (delay - 8*time.Second).Abs() > 100*time.Millisecond { // The next event advances stream time within 10 ms.

@@ -44,7 +44,8 @@ func BenchmarkCurve(b *testing.B) {
 				now := sim.Time(0)
 				for b.Loop() {
 					f.call(now)
-					if now = now.Add(step); now >= u.End() {
+					now = now.Add(step)
+					if now >= u.End() {
 						now = 0
 					}
 				}

@@ -159,7 +159,8 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 		for range 50 {
 			x := simTime(time.Duration(s.Float64() * float64(u.End())))
 			y := x.Add(time.Duration(s.Float64() * float64(u.End().Sub(x))))
-			if most := u.MaxRate(x, y+1); float64(u.Rate(x)) > float64(most)*(1+1e-9) || float64(u.Rate(y)) > float64(most)*(1+1e-9) {
+			most := u.MaxRate(x, y+1)
+			if float64(u.Rate(x)) > float64(most)*(1+1e-9) || float64(u.Rate(y)) > float64(most)*(1+1e-9) {
 				t.Errorf("curve %d: rates %v and %v exceed the bound %v", i, u.Rate(x), u.Rate(y), most)
 			}
 			if u.Integral(y) < u.Integral(x) {

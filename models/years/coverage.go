@@ -60,7 +60,8 @@ func failuresByCluster(spec *scenario.Spec) [][]result.Failure {
 			if t.Kind == scenario.TargetGroupMember {
 				t.Cluster = spec.Groups[t.Group].Cluster
 			}
-			if failure := classifyFailure(f, t.Kind, &spec.Clusters[t.Cluster]); !slices.Contains(byCluster[t.Cluster], failure) {
+			failure := classifyFailure(f, t.Kind, &spec.Clusters[t.Cluster])
+			if !slices.Contains(byCluster[t.Cluster], failure) {
 				byCluster[t.Cluster] = append(byCluster[t.Cluster], failure)
 			}
 		}

@@ -63,11 +63,13 @@ func TestPeakRatesFollowForwardingChain(t *testing.T) {
 	t.Parallel()
 	l := newClusterLayout(parseTwoRegions(t, ""))
 	l.computePeakRates()
-	if want := []float64{100, 100, 100}; !slices.Equal(l.peakRateByPartition, want) || l.peakRateWithoutOutbox != 300 {
+	want := []float64{100, 100, 100}
+	if !slices.Equal(l.peakRateByPartition, want) || l.peakRateWithoutOutbox != 300 {
 		t.Errorf("peak rates %v, of which %v can be rejected; want %v and all", l.peakRateByPartition, l.peakRateWithoutOutbox, want)
 	}
 	l = newClusterLayout(parseTwoRegions(t, "", scenario.Override{Path: "producers.app.source", Value: "outbox"}))
-	if l.computePeakRates(); l.peakRateWithoutOutbox != 200 {
+	l.computePeakRates()
+	if l.peakRateWithoutOutbox != 200 {
 		t.Errorf("with an outbox, %v records/s can be rejected; want only the 200 that groups forward", l.peakRateWithoutOutbox)
 	}
 }

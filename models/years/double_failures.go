@@ -159,7 +159,8 @@ func countReplicasOn(replicas []int, brokers map[int]bool) int {
 func pickWeightedRandomIndex(rates []float64, total float64, draws *rng.Stream) int {
 	remaining := draws.Float64() * total
 	for i, r := range rates {
-		if remaining -= r; remaining < 0 {
+		remaining -= r
+		if remaining < 0 {
 			return i
 		}
 	}

@@ -80,7 +80,8 @@ func (s *Study) setDurabilityMetric(m *result.Metric, q impactMeasure, total flo
 	}
 	m.Bound = e.mean <= 0
 	n := s.estimateNines(q, total)
-	if m.Mean, m.CI95 = n.Mean, n.CI95; m.Bound {
+	m.Mean, m.CI95 = n.Mean, n.CI95
+	if m.Bound {
 		m.Mean = m.CI95.Low
 	}
 }

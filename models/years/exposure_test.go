@@ -54,7 +54,8 @@ func TestTopicWithoutConsumersPutsItsWholeLogAtRisk(t *testing.T) {
 	}
 	var x incident
 	x.outages = []flow.Outage{{Brokers: []kafka.BrokerID{1}, To: sim.Time(time.Hour)}}
-	if got, want := l.lossExposureOf(&x).recordsOnLostReplicaSets, 110*maxUnflushedTime.Seconds()+10*3600; got != want {
+	got, want := l.lossExposureOf(&x).recordsOnLostReplicaSets, 110*maxUnflushedTime.Seconds()+10*3600
+	if got != want {
 		t.Errorf("%v records are at risk, want %v", got, want)
 	}
 }
@@ -82,7 +83,8 @@ faults:
 	boundOf := func(faults ...scenario.Fault) lossBound {
 		return l.lossBoundOf(t.Context(), incident{faults: faults}, 0)
 	}
-	if one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...); one != (lossBound{}) || two.acked != 0 || two.rejected < 100*3600 {
+	one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...)
+	if one != (lossBound{}) || two.acked != 0 || two.rejected < 100*3600 {
 		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records", one, two)
 	}
 	// The third disk fails 30 min later. The topic has no consumer, so its 7 days of records are at risk too.

@@ -84,7 +84,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 			(metric.Kind != result.Count || observed[i].Observed) {
 			col.aggregation = aggregationOf(&metric)
 		}
-		if col.fixedValue = observed[i].Value; strings.HasPrefix(base, "cleaner.") && metric.Unit != "ratio" { // The work accumulates over the run.
+		col.fixedValue = observed[i].Value
+		if strings.HasPrefix(base, "cleaner.") && metric.Unit != "ratio" { // The work accumulates over the run.
 			col.fixedValue = math.Round(col.fixedValue * periods)
 		}
 		s.metrics.columns = append(s.metrics.columns, col)

@@ -97,7 +97,8 @@ func (s *Study) shortestDiskHeadroom(ctx context.Context, fault int, longest tim
 	headrooms := slices.Repeat([]time.Duration{scenario.Forever}, s.SamplesPerIncidentClass)
 	s.ParallelFor(len(headrooms), func(n int) {
 		x := s.sampleOutage(fault, n, longest)
-		if used, fullAt := s.layout.flowModelWithFaults(x.faults, x.simulationDuration()).DiskUsage(ctx, x.runIndex); used >= 1 {
+		used, fullAt := s.layout.flowModelWithFaults(x.faults, x.simulationDuration()).DiskUsage(ctx, x.runIndex)
+		if used >= 1 {
 			headrooms[n] = fullAt - x.faults[0].At
 		}
 	})

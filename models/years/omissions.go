@@ -59,7 +59,8 @@ func exactlyOnceOmissions(spec *scenario.Spec) []result.Omission {
 	consumed := result.Omission{Metrics: []string{metricname.RecordsDuplicatedConsumed}, Reason: reason}
 	reached := spec.TopicsReachedFrom(outputs...)
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; isExactlyOnce(g) || slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(reached, t) }) {
+		g := &spec.Groups[i]
+		if isExactlyOnce(g) || slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(reached, t) }) {
 			consumed.OnlyFor = append(consumed.OnlyFor, metricname.OfGroup(g.Name))
 		}
 	}

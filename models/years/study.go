@@ -128,7 +128,8 @@ func (s *Study) simulateIncidents(ctx context.Context, description string, incid
 	reportDone := s.progressCounter(description, len(incidents))
 	s.ParallelFor(len(incidents), func(i int) {
 		ofIncident := progress.Part(ctx, 1/float64(len(incidents)))
-		if errs[i] = ctx.Err(); errs[i] == nil {
+		errs[i] = ctx.Err()
+		if errs[i] == nil {
 			errs[i] = s.measureImpact(ofIncident, &incidents[i])
 		}
 		if errs[i] != nil {
@@ -158,7 +159,8 @@ func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass,
 	at := len(s.incidentClasses)
 	s.incidentClasses = append(s.incidentClasses, incidentClass{})
 	if s.BaseStudy != nil {
-		if i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool { return o.name == k.name }); i >= 0 {
+		i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool { return o.name == k.name })
+		if i >= 0 {
 			k.simulatedIncidents, k.lossBound = s.BaseStudy.incidentClasses[i].simulatedIncidents, s.BaseStudy.incidentClasses[i].lossBound
 			s.incidentClasses[at] = *k
 			return nil
@@ -170,7 +172,8 @@ func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass,
 		k.lossBound.acked += bound.acked / float64(len(first))
 		k.lossBound.rejected += bound.rejected / float64(len(first))
 	}
-	if s.incidentClasses[at] = *k; !s.isLossUncertaintyAbove(k, negligibleLossFraction) {
+	s.incidentClasses[at] = *k
+	if !s.isLossUncertaintyAbove(k, negligibleLossFraction) {
 		return nil
 	}
 	for n := initialSampleCount; ; n = min(2*n, s.SamplesPerIncidentClass) {

@@ -48,7 +48,8 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 func (s *Study) Warnings() []diag.Warning {
 	var all []diag.Warning
 	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked))
-	if w := s.sampleWeightSummaryOf(acked); w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
+	w := s.sampleWeightSummaryOf(acked)
+	if w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
 		all = append(all, diag.FewIncidentSamples.Warningf(
 			"the interval for lost acknowledged records may be too narrow: "+
 				"of %d simulated incidents, only about %.0f determine the estimate, and one contributes %.0f %% of it; "+
@@ -56,7 +57,8 @@ func (s *Study) Warnings() []diag.Warning {
 			w.sampleCount, math.Ceil(w.effectiveSampleSize), 100*w.largestIncidentShare))
 	}
 	for i := range s.incidentClasses {
-		if k := &s.incidentClasses[i]; k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
+		k := &s.incidentClasses[i]
+		if k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
 			all = append(all, diag.TotalLossUncertain.Warning(
 				"the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning))
 		}

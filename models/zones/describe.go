@@ -57,7 +57,8 @@ func describeSurvival(spec *scenario.Spec) string {
 func describeLostProducers(spec *scenario.Spec) (all []string) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if text := describeLostPods(spec, homeCluster(p.Location, spec.Topics[p.Topic].Cluster), p.Zones, p.Instances, "instance"); text != "" {
+		text := describeLostPods(spec, homeCluster(p.Location, spec.Topics[p.Topic].Cluster), p.Zones, p.Instances, "instance")
+		if text != "" {
 			all = append(all, text+" of "+p.Name)
 		}
 	}

@@ -41,7 +41,8 @@ func TakeoverTime(spec *scenario.Spec, f *scenario.Fault, p *scenario.Producer) 
 		at = f.At + min(p.Standby.After, scenario.Forever-f.At)
 	}
 	for i := range spec.Faults {
-		if x := &spec.Faults[i]; x.Kind == scenario.ClusterEvacuation && x.Target.Cluster == cluster && f.At-x.At < x.Duration {
+		x := &spec.Faults[i]
+		if x.Kind == scenario.ClusterEvacuation && x.Target.Cluster == cluster && f.At-x.At < x.Duration {
 			at = min(at, max(f.At, x.At))
 		}
 	}

@@ -155,7 +155,8 @@ func (d *Deployment) PlacePod(pod int, at time.Duration) {
 	}
 	zone := d.zones[pod%len(d.zones)]
 	if d.outageOfZone(zone, at) != nil {
-		if up := slices.DeleteFunc(slices.Clone(d.zones), func(z string) bool { return d.outageOfZone(z, at) != nil }); len(up) > 0 {
+		up := slices.DeleteFunc(slices.Clone(d.zones), func(z string) bool { return d.outageOfZone(z, at) != nil })
+		if len(up) > 0 {
 			zone = up[pod/len(d.zones)%len(up)]
 		}
 	}

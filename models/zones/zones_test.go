@@ -46,7 +46,8 @@ func TestNewPodsAreSpreadOverSurvivingZones(t *testing.T) {
 	if want := []string{"a", "b", "c", "a", "c", "c", "a", "a", "c"}; !slices.Equal(d.zoneByPod, want) {
 		t.Errorf("zones %v, want %v", d.zoneByPod, want)
 	}
-	if d.PlacePod(4, 40); d.zoneByPod[4] != "b" {
+	d.PlacePod(4, 40)
+	if d.zoneByPod[4] != "b" {
 		t.Errorf("after the outage, pod 4 starts in zone %s", d.zoneByPod[4])
 	}
 }

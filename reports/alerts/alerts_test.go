@@ -245,7 +245,8 @@ spec:
 	var got []string
 	for _, a := range result.MergeAlertsByName(all) {
 		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.RunsWithFaultDetected(), a.False, a.Due[0] > 600, a.Error != ""))
-		if want := (run.At(9) - time.Minute).Seconds(); (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
+		want := (run.At(9) - time.Minute).Seconds()
+		if (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
 			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute", a.Rule, a.Times[0], want)
 		}
 	}

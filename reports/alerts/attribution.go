@@ -93,10 +93,12 @@ func (c *firingClassifier) storeReportedProblem(ev *ruleEvaluator, a *alert, fro
 // unless it reports a real problem such as a full disk. In that case, classify also returns a
 // description of the problem.
 func (c *firingClassifier) classify(ev *ruleEvaluator, x firingPeriod) (cause result.AlertCause, problem string) {
-	if cause = c.alertCause(ev, x.alert, x.pendingSinceEval, x.firstEval); !cause.IsFalseAlarm() {
+	cause = c.alertCause(ev, x.alert, x.pendingSinceEval, x.firstEval)
+	if !cause.IsFalseAlarm() {
 		return cause, ""
 	}
-	if problem = cmp.Or(c.problemMatcher.findReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval), c.problemWithoutFaults[x.alert.crossRunID]); problem != "" {
+	problem = cmp.Or(c.problemMatcher.findReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval), c.problemWithoutFaults[x.alert.crossRunID])
+	if problem != "" {
 		return result.CausedByOtherProblem, problem
 	}
 	return cause, ""
@@ -110,7 +112,8 @@ func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fire
 	interval := time.Duration(ev.timeBetweenEvals(0, 1))
 	// In the run without faults, random variation can delay a firing by one evaluation, past the
 	// end of the run. An alert that was about to fire there therefore counts as fired.
-	if due, ok := c.fireTimeWithoutFaults[a.crossRunID]; c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedTimeAtEval(fires)+interval {
+	due, ok := c.fireTimeWithoutFaults[a.crossRunID]
+	if c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedTimeAtEval(fires)+interval {
 		return result.FiresWithoutFault
 	}
 	cause, observed := result.FiredWhileHealthy, ev.elapsedTimeAtEval(pending)-ev.queryOffset

@@ -63,7 +63,8 @@ func TestAlertForUnaffectedConsumerGroupIsFalseAlarm(t *testing.T) {
 	}
 	x := simulateWithRules(t, string(text), "flow", nil, nil)
 	want := []result.AlertInstance{{Labels: map[string]string{"consumergroup": "big"}, Name: "consumergroup=big", Cause: result.FiresWithoutFault, Runs: 1}}
-	if a := result.MergeAlertsByName(x.set.Alerts)[0]; a.RunsWithFaultDetected() != 0 || a.False != 1 || !cmp.Equal(a.Instances, want) {
+	a := result.MergeAlertsByName(x.set.Alerts)[0]
+	if a.RunsWithFaultDetected() != 0 || a.False != 1 || !cmp.Equal(a.Instances, want) {
 		t.Errorf("got %+v, want one false alarm of the group big", a)
 	}
 	if o := objectives.Evaluate(x.set, x.spec)[0]; o.Verdict != result.Fail {

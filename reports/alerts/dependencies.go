@@ -103,7 +103,8 @@ func (r *Rules) sortByDependency() {
 		for _, x := range groupRules {
 			for _, s := range x.selectors {
 				for f := r.upstreamBySelector[s]; visited[f] < len(f.rules); {
-					if visited[f]++; visited[f] == 1 {
+					visited[f]++
+					if visited[f] == 1 {
 						sources = append(sources, f)
 					}
 					add(f.rules[visited[f]-1].ruleGroupNumber)

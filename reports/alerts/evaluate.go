@@ -63,7 +63,8 @@ func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
 	defaultLabels, objectiveLabels := scrape.ResourceLabelNames(s.exposition.Spec), map[string][]string{}
 	for _, o := range s.exposition.Spec.Objectives {
 		for i := 0; o.Alert != nil && i < len(o.Alert.Labels); i++ {
-			if name := o.Alert.Labels[i].Name; !slices.Contains(defaultLabels, name) && !slices.Contains(objectiveLabels[o.Alert.Rule], name) {
+			name := o.Alert.Labels[i].Name
+			if !slices.Contains(defaultLabels, name) && !slices.Contains(objectiveLabels[o.Alert.Rule], name) {
 				objectiveLabels[o.Alert.Rule] = append(objectiveLabels[o.Alert.Rule], name)
 			}
 		}
@@ -119,7 +120,8 @@ func (ev *ruleEvaluator) evaluateUpTo(ctx context.Context, to int) {
 	for ev.nextEvalIndex < to && ctx.Err() == nil {
 		if err := ev.evaluate(ctx, ev.nextEvalIndex+1); err != nil {
 			ev.recordError(err)
-			if ev.nextEvalIndex++; errors.Is(err, errSampleLimit) {
+			ev.nextEvalIndex++
+			if errors.Is(err, errSampleLimit) {
 				ev.nextEvalIndex, ev.activeAlerts, ev.errorText = math.MaxInt, nil, err.Error()
 			}
 		}

@@ -13,7 +13,8 @@ import (
 // CheckSupported returns an error if a scenario has alert rules but would run in the yearly model,
 // which cannot evaluate them.
 func CheckSupported(spec *scenario.Spec, requestedModel string) error {
-	if modelName, err := models.ChooseModel(spec, requestedModel); len(spec.Alerts) == 0 || err != nil || modelName != modelname.Yearly {
+	modelName, err := models.ChooseModel(spec, requestedModel)
+	if len(spec.Alerts) == 0 || err != nil || modelName != modelname.Yearly {
 		return nil //nolint:nilerr // the simulation itself reports that no model supports the scenario
 	}
 	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; remove them, or measure their false alarms with `kafkasim alerts --judge`", spec.Name)

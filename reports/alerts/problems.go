@@ -93,7 +93,8 @@ func isDiskFilling(run *scrape.Run) bool {
 	}
 	for i := range run.Nodes {
 		if n := &run.Nodes[i]; n.IsBroker {
-			if size := float64(run.Spec.Clusters[n.ClusterIndex].Brokers[n.ID-1].Hardware.Disk); size > 0 && retainedBytes[i] > maxDiskUsageFraction*size {
+			size := float64(run.Spec.Clusters[n.ClusterIndex].Brokers[n.ID-1].Hardware.Disk)
+			if size > 0 && retainedBytes[i] > maxDiskUsageFraction*size {
 				return true
 			}
 		}

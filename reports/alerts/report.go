@@ -97,7 +97,8 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 func (ev *ruleEvaluator) reportPendingAlert(a *result.Alert, pending []*alert, t *firingClassifier) {
 	first, _ := ev.exposition.FirstFaultTime()
 	for _, x := range pending { // The alerts are ordered by when they became pending, so the first match is the earliest.
-		if due := x.activeSinceEval + ev.evalsUntilFiring(); t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
+		due := x.activeSinceEval + ev.evalsUntilFiring()
+		if t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
 			a.Due[0], a.Instances = (ev.elapsedTimeAtEval(due) - first).Seconds(), append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
@@ -164,7 +165,8 @@ func (s *ruleInputCheck) selectorLacksSeries(v *parser.VectorSelector) bool {
 		return false
 	}
 	text := (&parser.VectorSelector{Name: v.Name, LabelMatchers: v.LabelMatchers}).String()
-	if _, known := s.similarSeriesBySelector[text]; isMisread {
+	_, known := s.similarSeriesBySelector[text]
+	if isMisread {
 		s.similarSeriesBySelector[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
 	} else if !known && len(s.similarSeriesBySelector) < maxSelectorsWithSuggestions {
 		s.similarSeriesBySelector[text] = s.suggestSimilarSeries(v.LabelMatchers)

@@ -69,7 +69,8 @@ func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matri
 	found := make([]*alert, len(present))
 	for i, s := range present {
 		sample := promql.Sample{Metric: m[s].Metric, T: ev.evalTimes.timeAt(k), F: values[i]}
-		if found[i] = known[s]; found[i] == nil {
+		found[i] = known[s]
+		if found[i] == nil {
 			var isStable bool
 			if found[i], isStable = ev.alertOf(ctx, sample); isStable {
 				known[s] = found[i]
@@ -81,7 +82,8 @@ func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matri
 		found[i].lastSeenEval, found[i].sample = k+1, sample
 	}
 	for _, a := range found {
-		if a.firstMissedEval = 0; !a.active {
+		a.firstMissedEval = 0
+		if !a.active {
 			a.active, a.activeSinceEval, ev.activeAlerts = true, k, append(ev.activeAlerts, a)
 		}
 	}
@@ -125,7 +127,8 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 	alertState, s := "pending", a.alertGroup
 	if ev.timeBetweenEvals(a.activeSinceEval, k) >= ev.For {
 		if !a.firing {
-			if a.firing = true; s.commonLabels == nil {
+			a.firing = true
+			if s.commonLabels == nil {
 				s.commonLabels = a.labels.Map()
 			}
 			s.commonLabels = result.SharedLabels(s.commonLabels, a.labels.Map())
@@ -149,7 +152,8 @@ func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *
 		value := ev.expandTemplate(ctx, text, sample)
 		b.Set(name, value)
 		if isVolatileTemplate(text) {
-			if isStable = false; strings.ContainsAny(value, "0123456789") {
+			isStable = false
+			if strings.ContainsAny(value, "0123456789") {
 				numericLabels = append(numericLabels, name)
 			}
 		}

@@ -109,7 +109,8 @@ func (it *sampleIterator) Seek(t int64) chunkenc.ValueType {
 }
 
 func (it *sampleIterator) moveTo(k int) chunkenc.ValueType {
-	if it.index = k; k >= it.series.endIndex {
+	it.index = k
+	if k >= it.series.endIndex {
 		return chunkenc.ValNone
 	}
 	return chunkenc.ValFloat
@@ -171,7 +172,8 @@ func (s *seriesStore) findSeries(matchers []*labels.Matcher) []*series {
 	}
 	written := s.ruleOutputSeries
 	for _, m := range matchers {
-		if posting := s.postings[labels.Label{Name: m.Name, Value: m.Value}]; m.Type == labels.MatchEqual && m.Value != "" && len(posting) < len(written) {
+		posting := s.postings[labels.Label{Name: m.Name, Value: m.Value}]
+		if m.Type == labels.MatchEqual && m.Value != "" && len(posting) < len(written) {
 			written = posting
 		}
 	}
@@ -187,7 +189,8 @@ func (s *seriesStore) metricNamesMatching(matchers []*labels.Matcher) (names []s
 	}
 	for _, families := range [][]scrape.MetricFamily{s.metricFamilies, s.aliasFamilies} {
 		for i := range families {
-			if name := families[i].Name; acceptsLabelValue(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
+			name := families[i].Name
+			if acceptsLabelValue(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -101,7 +101,8 @@ func (a *acceptor) split(findings []Finding) (remaining []Finding, accepted []Ac
 			}
 			part := f
 			part.HelpURL = HelpURL(f.Rule)
-			if isAccepted = e.Subject == "" || len(f.Subjects) == 1; !isAccepted {
+			isAccepted = e.Subject == "" || len(f.Subjects) == 1
+			if !isAccepted {
 				part.Subjects = []string{e.Subject}
 				f.Subjects = slices.DeleteFunc(slices.Clone(f.Subjects), func(s string) bool { return s == e.Subject })
 				part.Title, f.Title = part.title(), f.title()
@@ -123,7 +124,8 @@ func (a *acceptor) withoutAccepted(notes []inventory.Note, t *Target) []inventor
 			return false
 		}
 		f := Finding{Severity: Warning, Rule: "offset-store", File: n.File, Line: n.Line, Subjects: []string{}, Environment: t.Name}
-		if f.statement, f.Title = n.Text, format.Capitalize(n.Text); t.Kind != environment.Production {
+		f.statement, f.Title = n.Text, format.Capitalize(n.Text)
+		if t.Kind != environment.Production {
 			f.Severity = Info
 		}
 		_, accepted := a.split([]Finding{f})

@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -196,7 +196,8 @@ func (in *inspector) report() *Report {
 	r.Findings, r.Undecided, r.guessedLines = in.findings, in.undecided, in.guessedLines
 	for _, n := range in.Notes {
 		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall && n.Kind != diag.ClientIncompatible { // Findings cover these.
-			if r.Notes = append(r.Notes, n.String()); n.NeedsAction {
+			r.Notes = append(r.Notes, n.String())
+			if n.NeedsAction {
 				r.ActionNotes = append(r.ActionNotes, n.String())
 			}
 		}
@@ -227,7 +228,8 @@ func (r *Report) conclude() {
 	for i := range r.Findings {
 		r.Findings[i].HelpURL = HelpURL(r.Findings[i].Rule)
 	}
-	switch r.sortFindings(); {
+	r.sortFindings()
+	switch {
 	case r.Count(Critical) > 0:
 		r.Verdict = "fail"
 	case len(r.Undecided) > 0:
@@ -331,7 +333,8 @@ func (r *Report) Groups() (groups []Group) {
 		w.isProduction = f.Environment == "" || slices.Contains(production, f.Environment)
 		key := findingKey{f.Rule, cmp.Or(f.ofAnyCluster, f.statement), f.Location()}
 		k, isRepeated := byKey[key]
-		if isRepeated = isRepeated && (f.Environment != groups[k].Findings[0].Environment); !isRepeated {
+		isRepeated = isRepeated && (f.Environment != groups[k].Findings[0].Environment)
+		if !isRepeated {
 			if _, isKnown := byWording[w]; !isKnown {
 				byWording[w], groups = len(groups), append(groups, Group{IsProduction: w.isProduction})
 				merged = append(merged, Finding{noun: f.noun, statement: f.statement})

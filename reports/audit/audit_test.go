@@ -10,13 +10,13 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -127,7 +127,8 @@ func must[T any](value T, err error) func(*testing.T) T {
 
 func (s *Setup) parse(text []byte, set []scenario.Override) error {
 	spec, problems := parse.Scenario("audit", text, parse.Options{Overrides: set, ReadFile: s.ReadFile})
-	if s.Spec = spec; len(problems) > 0 {
+	s.Spec = spec
+	if len(problems) > 0 {
 		return fmt.Errorf("invalid scenario: %s", parse.RenderProblems(text, problems))
 	}
 	return nil
@@ -177,7 +178,8 @@ func simulateNothing(context.Context, string, *scenario.Spec) (*result.Set, erro
 func formatReport(t *testing.T, r *Report, d *datadriven.TestData) string {
 	t.Helper()
 	lines, rule := []string{r.Verdict}, ""
-	if d.MaybeScanArgs(t, "rule", &rule); rule != "" {
+	d.MaybeScanArgs(t, "rule", &rule)
+	if rule != "" {
 		r.Findings, r.Undecided, r.Notes = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Rule != rule }), nil, nil
 		lines = nil
 	}

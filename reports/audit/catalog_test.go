@@ -17,7 +17,8 @@ func TestEachRuleHasASectionInTheManual(t *testing.T) {
 		ids = append(ids, r.ID)
 	}
 	slices.Sort(sections)
-	if slices.Sort(ids); !slices.Equal(sections, ids) {
+	slices.Sort(ids)
+	if !slices.Equal(sections, ids) {
 		t.Errorf("the sections are %v, but the rules are %v", sections, ids)
 	}
 }

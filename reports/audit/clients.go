@@ -41,7 +41,8 @@ func (c client) isDefault(name string) bool {
 
 // ifDefault returns text unless the user's files or overrides set a value.
 func (c client) ifDefault(name, text string) string {
-	if source := c.in.settings[c.owner+" "+name].SourceLocation; source == "--set" || parseLocation(source).File != "" {
+	source := c.in.settings[c.owner+" "+name].SourceLocation
+	if source == "--set" || parseLocation(source).File != "" {
 		return ""
 	}
 	return text

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -29,17 +29,20 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 	for i, t := range p.Targets {
 		own := reports[i]
 		e := t.describe()
-		if r.Environments = append(r.Environments, e); i == 0 {
+		r.Environments = append(r.Environments, e)
+		if i == 0 {
 			r.Summary, r.Failures, r.Assumptions = e.Summary, own.Failures, own.Assumptions
 		}
 		own.sortFindings()
 		for k := range own.Findings {
-			if own.Findings[k].Environment = t.Name; !e.IsProduction {
+			own.Findings[k].Environment = t.Name
+			if !e.IsProduction {
 				own.Findings[k].Severity, own.Findings[k].isDemoted = Info, own.Findings[k].Severity == Critical
 			}
 		}
 		r.Findings = append(r.Findings, own.Findings...)
-		if r.addUnread(own.openNotes, e.IsProduction); e.IsProduction {
+		r.addUnread(own.openNotes, e.IsProduction)
+		if e.IsProduction {
 			undecided.add(t.Name, own.Undecided)
 			notes.add(t.Name, own.Notes)
 			actionNotes.add(t.Name, own.ActionNotes)
@@ -47,7 +50,8 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 	}
 	production := len(r.ProductionEnvironments())
 	r.Undecided, r.Notes, r.ActionNotes = undecided.list(production), notes.list(production), actionNotes.list(production)
-	if first := p.Targets[0]; production == 0 {
+	first := p.Targets[0]
+	if production == 0 {
 		r.Undecided = []string{"No environment is production. If " + first.Name + " is, add --environment " + result.ShellQuote(first.Name) + "."}
 	} else if first.Err == nil {
 		r.Assumptions = slices.Concat(r.Assumptions, first.Draft.Assumptions, p.describeUncheckedGroups(), []string{processingAssumption})
@@ -94,7 +98,8 @@ func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *accep
 		}
 		open, _ := a.split(r.Findings)
 		r.openNotes = withoutReported(a.withoutAccepted(t.notes(), t), open, a.linesOf)
-		if r.addUnknowns(r.openNotes); t.state != nil && t.Kind == environment.Production && simulate != nil {
+		r.addUnknowns(r.openNotes)
+		if t.state != nil && t.Kind == environment.Production && simulate != nil {
 			t.laboratory = p.sims.newLaboratory(t.Name, t.Setup, r)
 			labs = append(labs, t.laboratory)
 		}
@@ -104,13 +109,16 @@ func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *accep
 
 func (t *Target) describe() Environment {
 	e := Environment{Name: t.Name, Path: t.Path, IsProduction: t.Kind == environment.Production, Summary: "no cluster, topic or client"}
-	if e.IsDevelopment = t.Kind == environment.Development; e.IsDevelopment {
+	e.IsDevelopment = t.Kind == environment.Development
+	if e.IsDevelopment {
 		e.DevelopmentPaths = t.OwnPaths()
 	}
-	if e.SameAs = t.sameAs; t.Err != nil {
+	e.SameAs = t.sameAs
+	if t.Err != nil {
 		return e
 	}
-	if e.Summary = t.Draft.SummaryWith(t.Setup.Spec); t.Cluster() == nil {
+	e.Summary = t.Draft.SummaryWith(t.Setup.Spec)
+	if t.Cluster() == nil {
 		e.Undefined = append(e.Undefined, "cluster")
 	}
 	if !slices.ContainsFunc(t.Setup.Spec.Producers, func(p scenario.Producer) bool { return t.Setup.ClientLocations["producers."+p.Name].File != "" }) {

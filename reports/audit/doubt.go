@@ -26,7 +26,8 @@ func (t *Target) describeDoubt(r *Report, hasOwnUnknown bool) string {
 			"`environments: {%s: {production: true}}` (or false) in %s.", what, t.Doubt(file), t.Name, auditconfig.FileName)
 	}
 	for i := range r.Findings {
-		if f := &r.Findings[i]; f.isDemoted && f.Environment == t.Name && t.Doubt(f.File) != "" && !r.isInProduction(f) {
+		f := &r.Findings[i]
+		if f.isDemoted && f.Environment == t.Name && t.Doubt(f.File) != "" && !r.isInProduction(f) {
 			return describe(fmt.Sprintf("%s has a critical finding (%s)", f.Location(), f.Rule), f.File)
 		}
 	}

@@ -130,7 +130,8 @@ func (t trial) withLeadersEverywhere() trial {
 
 // replicated returns the trial with the usual replication, and with the brokers that it needs.
 func (t trial) replicated() trial {
-	if t.replicas, t.minISR = safeReplicationFactor, safeMinISR; t.brokers < safeReplicationFactor {
+	t.replicas, t.minISR = safeReplicationFactor, safeMinISR
+	if t.brokers < safeReplicationFactor {
 		t.brokers, t.voters = safeReplicationFactor, safeReplicationFactor
 	}
 	return t

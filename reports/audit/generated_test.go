@@ -15,11 +15,11 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -149,7 +149,8 @@ func checkExample(t *testing.T, files []inventory.File, simulates bool) []Findin
 	}
 	before, now := weigh(r.Findings), weigh(inspect(after).findings)
 	// The first of two patches leaves the findings about the minimum ISR.
-	if order := slices.Compare(now, before); isPatched && (order > 0 || order == 0 && !slices.Contains(r.PatchAdvice, reassignmentAdvice)) {
+	order := slices.Compare(now, before)
+	if isPatched && (order > 0 || order == 0 && !slices.Contains(r.PatchAdvice, reassignmentAdvice)) {
 		t.Errorf("the patch has changed the critical findings and warnings from %v to %v: %v", before, now, patched)
 	}
 	return r.Findings

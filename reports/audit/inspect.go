@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -182,7 +182,8 @@ func (in *inspector) describeChartKey(name string, at configfile.Location) strin
 // the finding. A finding about the topic that stands in for unknown ones becomes one about the cluster.
 func (in *inspector) addAt(f Finding, subject string, at configfile.Location) {
 	path := map[string]string{"topic": "topics.", "producer": "producers.", "group": "consumers."}[f.noun] + subject
-	if subject = cmp.Or(in.Spellings[path], subject); f.noun == "topic" && in.StandIns[path] {
+	subject = cmp.Or(in.Spellings[path], subject)
+	if f.noun == "topic" && in.StandIns[path] {
 		subject = in.clusterName()
 		in.describeAsDefault(&f)
 	} else if file := in.Creators[path]; file != "" {

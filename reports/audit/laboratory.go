@@ -82,7 +82,8 @@ func (l *laboratory) test(ctx context.Context, f *Finding) { f.addResult(l.runEx
 // addResult adds the result of its experiment to a finding. A fix without a gain is removed.
 func (f *Finding) addResult(r testResult) {
 	f.untested, f.Evidence = new(f.wording()), strings.TrimSpace(r.evidence+" "+f.Evidence)
-	if f.hasNoGain = r.hasNoGain; f.hasNoGain {
+	f.hasNoGain = r.hasNoGain
+	if f.hasNoGain {
 		f.Evidence, f.Fix, f.AlsoChange, f.Commands = f.Evidence+" "+noGain, "", nil, nil
 	} else if f.experiment.after.topic != nil {
 		f.Fix += r.effect

@@ -52,7 +52,8 @@ func TestFixNeedsAGain(t *testing.T) {
 			return &result.Set{Metrics: []result.Metric{{Name: metricname.RecordsLostAcked, Mean: lost}}}, nil
 		}
 		f := &inspect(setup).findings[0]
-		if lab.test(t.Context(), f); f.hasNoGain == wantsGain || (f.Fix != "") != wantsGain {
+		lab.test(t.Context(), f)
+		if f.hasNoGain == wantsGain || (f.Fix != "") != wantsGain {
 			t.Errorf("with %g lost records after the fix: got %q", lostAfter, f.Fix)
 		}
 	}

@@ -27,7 +27,8 @@ func (p *Project) Patch(ctx context.Context, r *Report) (*edit.Files, error) {
 			continue
 		}
 		t.state.deployment.hasUnread = t.state.deployment.hasUnread || hasUnread
-		if in.states, checked = append(in.states, t.state), append(checked, t.Environment); t.laboratory != nil {
+		in.states, checked = append(in.states, t.state), append(checked, t.Environment)
+		if t.laboratory != nil {
 			t.laboratory.report, labs = r, append(labs, t.laboratory)
 		}
 	}
@@ -212,7 +213,8 @@ func (p *patcher) pendingAttempts() (all []attempt) {
 				continue
 			}
 			p.dropWaitingChanges(&a)
-			if a.changes = f.changes[:max(0, len(f.changes)-p.dropped[a.fixKey])]; len(a.changes) > 0 {
+			a.changes = f.changes[:max(0, len(f.changes)-p.dropped[a.fixKey])]
+			if len(a.changes) > 0 {
 				all = append(all, a)
 			}
 		}
@@ -281,7 +283,8 @@ func (p *patcher) dropFrom(a *attempt, index int, reason string) {
 // brokers. It reports whether there were any. Other harm cannot be traced to one change.
 func (p *patcher) dropRejectedChanges(applied []attempt, harm map[problem]bool) (found bool) {
 	for i := range applied {
-		if k := slices.IndexFunc(applied[i].changes, func(c change) bool { return harm[problem{guessDefect, c.owner + "." + c.name}] }); k >= 0 {
+		k := slices.IndexFunc(applied[i].changes, func(c change) bool { return harm[problem{guessDefect, c.owner + "." + c.name}] })
+		if k >= 0 {
 			p.dropFrom(&applied[i], k, omittedHarm)
 			found = true
 		}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -65,7 +65,8 @@ func (in *inspector) describeDeployment() *deployment {
 		for i := range spec.Topics {
 			t := &spec.Topics[i]
 			owner, isKnown := "topics."+t.Name, !in.isGuess("topics."+t.Name, "replication_factor")
-			if d.isReplicated[owner] = isKnown && t.ReplicationFactor >= safeReplicationFactor; !in.StandIns[owner] {
+			d.isReplicated[owner] = isKnown && t.ReplicationFactor >= safeReplicationFactor
+			if !in.StandIns[owner] {
 				add(cmp.Or(in.Spellings[owner], t.Name), d.isReplicated[owner])
 			}
 			d.hasUnwritable = d.hasUnwritable || isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor
@@ -148,7 +149,8 @@ func (s *patchState) findSideEffect(before *patchState, scope *edit.Scope) strin
 		c := change{owner: owner, name: now.Name, value: now.Value, oldValue: old.Value}
 		c.isForBrokers = c.name == minISRSetting && !strings.HasPrefix(owner, "topics.")
 		// A laptop without a cluster of its own connects to one of another environment.
-		if reason := s.deployment.findObstacle(&c); reason != "" && (s.isProduction || len(s.clusterFiles) > 0 || reason != omittedUnknownBrokers) {
+		reason := s.deployment.findObstacle(&c)
+		if reason != "" && (s.isProduction || len(s.clusterFiles) > 0 || reason != omittedUnknownBrokers) {
 			return reason
 		}
 	}

@@ -44,7 +44,8 @@ func newPatchState(t patchTarget, in *inspector) *patchState {
 	for i := range s.findings {
 		f := &s.findings[i]
 		for _, p := range problemsOf(f) {
-			if s.hasFinding[p] = true; p.subject != "" { // Writes that stop with a zone are an improvement on writes that stop with any broker.
+			s.hasFinding[p] = true
+			if p.subject != "" { // Writes that stop with a zone are an improvement on writes that stop with any broker.
 				p.kind = "critical"
 			}
 			s.defects[p] = s.defects[p] || f.Severity == Critical

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
@@ -246,10 +246,12 @@ func (t *Target) applyOverrides(setup *Setup, overrides []scenario.Override) {
 		}
 		return err
 	}
-	if setup.Spec = t.Draft.Spec; len(overrides) == 0 {
+	setup.Spec = t.Draft.Spec
+	if len(overrides) == 0 {
 		return
 	}
-	if t.overrideError = try(overrides); t.overrideError == nil {
+	t.overrideError = try(overrides)
+	if t.overrideError == nil {
 		return
 	}
 	var accepted []scenario.Override

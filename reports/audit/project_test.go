@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
@@ -189,7 +189,8 @@ func TestSharedFindingIsSimulatedAndCountedOnce(t *testing.T) {
 	repo.texts["prod-us/k.yaml"], repo.texts["qa/k.yaml"] = strings.Replace(clusterManifest(3), "1Ti", "2Ti", 1), clusterManifest(3)
 	_, r := repo.audit(t, simulate)
 	runs := count.Load()
-	if groups := r.Groups(); len(groups) != 1 || !slices.Equal(groups[0].Environments, []string{"prod-eu", "prod-us"}) || runs != 2*alone {
+	groups := r.Groups()
+	if len(groups) != 1 || !slices.Equal(groups[0].Environments, []string{"prod-eu", "prod-us"}) || runs != 2*alone {
 		t.Errorf("got %d runs instead of %d, and %+v", runs-alone, alone, groups)
 	}
 }
@@ -223,7 +224,8 @@ func TestEqualEnvironmentsAreMerged(t *testing.T) {
 		"main.tf":        "variable \"n\" { default = 3 }\nresource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  replication_factor = var.n\n}\n",
 		"prod-eu.tfvars": "zone = 1\n", "prod-us.tfvars": "zone = 2\n", "prod-uk.tfvars": "n = 1\n",
 	}}
-	if _, r := repo.audit(t, nil); len(r.Environments) != 2 || !slices.Equal(r.Environments[0].SameAs, []string{"prod-us"}) || r.Verdict != "fail" {
+	_, r := repo.audit(t, nil)
+	if len(r.Environments) != 2 || !slices.Equal(r.Environments[0].SameAs, []string{"prod-us"}) || r.Verdict != "fail" {
 		t.Errorf("got %s with %+v", r.Verdict, r.Environments)
 	}
 }
@@ -352,13 +354,15 @@ func TestScopeOfAcceptances(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := (&testRepository{texts: c.texts}).input()
-			if in.Selection.Roots = []string{"."}; c.configFile != "" {
+			in.Selection.Roots = []string{"."}
+			if c.configFile != "" {
 				if err := in.Config.Add(c.configFile, "accept: [{reason: intended, rule: "+c.rule+"}]"); err != nil {
 					t.Fatal(err)
 				}
 				in.Config.Accepted[0].Environment = c.environment
 			}
-			if r := must(must(Load(t.Context(), in))(t).Run(t.Context(), nil))(t); r.Count(Critical) != c.critical || len(r.ActionNotes) != c.notes {
+			r := must(must(Load(t.Context(), in))(t).Run(t.Context(), nil))(t)
+			if r.Count(Critical) != c.critical || len(r.ActionNotes) != c.notes {
 				t.Errorf("got %+v with the notes %q", r.Findings, r.ActionNotes)
 			}
 		})
@@ -399,7 +403,8 @@ func TestPatchGivesTheReasonForEachOmission(t *testing.T) {
 		},
 	} {
 		p, r := (&testRepository{texts: texts}).audit(t, nil)
-		if must(p.Patch(t.Context(), r))(t); r.Findings[0].Omission != want {
+		must(p.Patch(t.Context(), r))(t)
+		if r.Findings[0].Omission != want {
 			t.Errorf("got %+v, want %q", r.Findings[0], want)
 		}
 	}

@@ -80,7 +80,8 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 		base = base.withMajorityDespite(replicas)
 	}
 	fixed := in.makeDurable(&f, owner, base)
-	if f.experiment = (&experiment{failure, base, fixed}); f.Severity == Warning {
+	f.experiment = (&experiment{failure, base, fixed})
+	if f.Severity == Warning {
 		f.Fix += " Sends then fail visibly while too few replicas are in sync."
 	}
 	in.add(f, t.Name, owner, setting)
@@ -93,7 +94,8 @@ func (in *inspector) addUncleanElection(t *scenario.Topic, base trial) {
 	base = fixed
 	base.isUnclean = true
 	statement, c := "unclean leader elections enabled", in.newChange(owner, uncleanSetting, false)
-	if at := in.locationOf(owner, uncleanSetting); in.Definition.Format == inventory.FormatMSK && at == in.ClusterLocation {
+	at := in.locationOf(owner, uncleanSetting)
+	if in.Definition.Format == inventory.FormatMSK && at == in.ClusterLocation {
 		statement += ", which is MSK's default"
 	}
 	in.add(Finding{
@@ -168,7 +170,8 @@ func (in *inspector) raiseReplication(f *Finding, owner string) string {
 		c = in.newChange(in.cluster.OverridePath(), draft.DefaultReplicationSetting, safeReplicationFactor)
 		f.Evidence = "The files set no replication factor, so Kafka's default of 1 applies."
 	}
-	if f.changes = append(f.changes, c); in.StandIns[owner] || c.name == draft.DefaultReplicationSetting {
+	f.changes = append(f.changes, c)
+	if in.StandIns[owner] || c.name == draft.DefaultReplicationSetting {
 		c.name = draft.DefaultReplicationSetting
 		return "set " + in.toType(c)
 	}
@@ -191,7 +194,8 @@ func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 	for _, brokers := range t.Assignment {
 		for _, id := range brokers {
 			own := in.cluster.Brokers[id-1].Rack
-			if n := len(slices.DeleteFunc(slices.Clone(brokers), func(other int) bool { return in.cluster.Brokers[other-1].Rack != own })); n > inRack {
+			n := len(slices.DeleteFunc(slices.Clone(brokers), func(other int) bool { return in.cluster.Brokers[other-1].Rack != own }))
+			if n > inRack {
 				rack, inRack = own, n
 			}
 		}

@@ -31,7 +31,8 @@ func (in *inspector) clusterTitle() string {
 }
 
 func (in *inspector) clusterName() string {
-	if c := &in.Definition; !slices.ContainsFunc(c.Files, func(file string) bool { return file == c.Name || path.Base(file) == c.Name }) {
+	c := &in.Definition
+	if !slices.ContainsFunc(c.Files, func(file string) bool { return file == c.Name || path.Base(file) == c.Name }) {
 		return cmp.Or(c.DeployedName, c.Name)
 	}
 	return ""
@@ -259,7 +260,8 @@ func (in *inspector) describeIneffective(group []inventory.IneffectiveSetting) F
 		f.Severity = Warning
 	}
 	owner := in.cluster.OverridePath()
-	if e := in.settings[owner+" "+first.KafkaName]; len(group) == 1 && e.Value != "" && !in.isGuess(owner, first.KafkaName) {
+	e := in.settings[owner+" "+first.KafkaName]
+	if len(group) == 1 && e.Value != "" && !in.isGuess(owner, first.KafkaName) {
 		f.Evidence = "The brokers run with " + e.Name + "=" + e.Value + "."
 	}
 	var steps []string

@@ -20,7 +20,8 @@ func (in *inspector) checkCompaction() {
 	for i := range in.Spec.Topics {
 		t := &in.Spec.Topics[i]
 		for _, name := range []string{"retention.ms", "retention.bytes"} {
-			if s, isSet := kafkaconfig.FindSetting(t.Settings, name); isSet && s.Value != "-1" && t.Config.Compaction.Policy == kafkaconfig.CleanupCompact {
+			s, isSet := kafkaconfig.FindSetting(t.Settings, name)
+			if isSet && s.Value != "-1" && t.Config.Compaction.Policy == kafkaconfig.CleanupCompact {
 				in.add(Finding{
 					Severity: Info, Rule: "ignored-retention", noun: "topic", statement: "a " + name + " that has no effect",
 					Evidence: "With cleanup.policy=compact, the latest record of each key is kept forever.",

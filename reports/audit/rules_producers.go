@@ -67,7 +67,8 @@ func (c client) checkAcks(p *scenario.Producer, e *experiment) {
 // The controller notices the end of a broker's session up to an eighth of its length late.
 func (c client) checkRetryTime(p *scenario.Producer, base trial) {
 	session := c.in.cluster.Config.SessionTimeout
-	if retries, _ := retriesLasting(p, session+session/8); clientrules.ProducerOf(p.Client).ConnectUsesRetry && p.Config.Retries < retries {
+	retries, _ := retriesLasting(p, session+session/8)
+	if clientrules.ProducerOf(p.Client).ConnectUsesRetry && p.Config.Retries < retries {
 		c.addRetriesFinding(p, "before a crashed leader is replaced", leaderCrash(), base)
 	}
 }
@@ -131,7 +132,8 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	base.recordsPerSecond, base.describe = base.simulatedRate(), describeCount(metricname.RecordsDuplicatedProduced, "written twice")
 	f := Finding{Severity: Warning, Rule: "idempotence", experiment: &experiment{incident: leaderCrashWithSlowFollower(), before: base}}
 	f.DefaultEffect = "retries can duplicate records"
-	if f.symptoms = []string{metricname.RecordsDuplicatedProduced}; !c.IsModelled(idempotenceSetting) {
+	f.symptoms = []string{metricname.RecordsDuplicatedProduced}
+	if !c.IsModelled(idempotenceSetting) {
 		f.statement = "no idempotence (" + c.String() + " does not support it), so retries can duplicate records"
 		f.Fix = "Make the consumers tolerate duplicates, or use a library or release with an idempotent producer."
 		c.add(f, idempotenceSetting)

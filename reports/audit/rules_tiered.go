@@ -96,7 +96,8 @@ func (s *Setup) simulateObjectStoreOutage(ctx context.Context, overrides ...scen
 	for at := time.Duration(0); at < scenario.Day; at += objectStoreOutage {
 		spec.Faults[0].At, spec.Faults[0].Duration, spec.Duration = at, objectStoreOutage, at+objectStoreOutage
 		peak, fullAt := flow.New(spec).DiskUsage(ctx, 0)
-		if used = max(used, peak); peak >= 1 {
+		used = max(used, peak)
+		if peak >= 1 {
 			fullAfter = min(fullAfter, fullAt-at)
 		}
 	}

@@ -82,7 +82,8 @@ func (in *inspector) makeTransactionLogDurable(f *Finding, l transactionLog) {
 		return
 	}
 	f.changes = []change{in.newChange(owner, transactionReplicationSetting, safeReplicationFactor)}
-	if f.Fix = "Set " + in.toType(f.changes[0]) + ", on at least 3 brokers." + reassignNote; l.minISR != safeMinISR {
+	f.Fix = "Set " + in.toType(f.changes[0]) + ", on at least 3 brokers." + reassignNote
+	if l.minISR != safeMinISR {
 		f.Fix, f.changes = f.Fix+" After that, set "+in.toType(minISR)+".", append(f.changes, minISR)
 	}
 	if in.lacksBrokersFor(safeReplicationFactor) {

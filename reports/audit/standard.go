@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/standard"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -109,7 +109,8 @@ func (l *laboratory) runOrdinaryFailures(ctx context.Context, isOpen, wantsAll b
 		}
 		o := outcomeOf(runs[i].set, scale)
 		o.Failure, o.IsBrief, o.IsLagKnown = c.Description, isBrief(c.Name), setup.isGrounded(standard.ConsumerCrash)
-		if r.Failures = append(r.Failures, o); o.IsBrief {
+		r.Failures = append(r.Failures, o)
+		if o.IsBrief {
 			r.addUnexplainedLoss(&o, setup)
 		}
 		if c.Name == standard.BrokerCrash {
@@ -143,7 +144,8 @@ func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase,
 		return nil, 1
 	}
 	overrides := []scenario.Override{{Path: "replications", Value: "2"}, {Path: spec.Clusters[0].OverridePath() + ".logs", Value: "empty"}}
-	if scale = 1; l.setup.IsTrafficAssumed && len(spec.Overrides) == 0 {
+	scale = 1
+	if l.setup.IsTrafficAssumed && len(spec.Overrides) == 0 {
 		scale = draft.AssumedRate / maxTrialRate
 		for i := range spec.Producers {
 			p := &spec.Producers[i]

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -55,7 +55,8 @@ func (in *inspector) describeGuesses() {
 		if len(all) > 1 {
 			text += " It is also a guess for " + format.List(format.Abbreviate(all[1:], maxNames+1, maxNames)) + "."
 		}
-		if delete(places, g.Key()); len(all) > 0 {
+		delete(places, g.Key())
+		if len(all) > 0 {
 			in.undecided = append(in.undecided, text)
 		}
 	}
@@ -63,7 +64,8 @@ func (in *inspector) describeGuesses() {
 
 // splitReason separates the FILE:LINE with which the reason for a guess may start.
 func splitReason(g scenario.Guess) (at, reason string) {
-	if at, reason, _ = strings.Cut(g.Reason, ": "); reason == "" || parseLocation(at).File == "" {
+	at, reason, _ = strings.Cut(g.Reason, ": ")
+	if reason == "" || parseLocation(at).File == "" {
 		return "", g.Reason
 	}
 	return at, reason
@@ -104,7 +106,8 @@ func mergeNotes(notes []inventory.Note, isSelected func(inventory.Note) bool) (m
 	type cause struct{ file, text string }
 	lines := map[cause][]string{}
 	for _, n := range notes {
-		if key := (cause{n.File, n.Text}); isSelected(n) {
+		key := (cause{n.File, n.Text})
+		if isSelected(n) {
 			if lines[key] == nil {
 				merged = append(merged, n)
 			}

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -29,7 +29,8 @@ type Bill struct {
 func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, diskSize unit.Bytes) *Bill {
 	b, cluster := &Bill{request: *req}, &spec.Clusters[0]
 	d := &b.request.Demand
-	if b.today = c.PriceCluster(d, cluster, diskSize); b.today == nil {
+	b.today = c.PriceCluster(d, cluster, diskSize)
+	if b.today == nil {
 		return nil
 	}
 	var sameCloud []*plan.Catalogue

@@ -187,7 +187,8 @@ func (c *Cluster) diskSection() render.CapacitySection {
 	}
 	addNotef(&s, "Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per replica, and 20 %% stays free.",
 		format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), format.DiskSize(c.assess().RequiredDiskSize), describeRoomForLostBroker(d, c.BrokerCapacity, n))
-	if size := cmp.Or(float64(c.BrokerCapacity.DiskSize), c.assess().RequiredDiskSize); d.TieredBytes > 0 {
+	size := cmp.Or(float64(c.BrokerCapacity.DiskSize), c.assess().RequiredDiskSize)
+	if d.TieredBytes > 0 {
 		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.", format.DiskSize(size), format.RoundedDuration(d.LongestObjectStoreOutage(n, size)))
 	}
 	return s

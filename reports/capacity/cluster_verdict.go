@@ -61,7 +61,8 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 		} else if isHardware {
 			r.Headline = "The cluster is too small: " + r.Headline
 		}
-		if r.Cause, r.Fix = c.explainLimit(first); first.IsOfClient() && u.FractionOfAllowedLoad() > 1 {
+		r.Cause, r.Fix = c.explainLimit(first)
+		if first.IsOfClient() && u.FractionOfAllowedLoad() > 1 {
 			r.Details += " " + c.describeHeadroom(&u)
 		}
 	case isOverloadedByFailure(&u):
@@ -83,7 +84,8 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 // describeHeadroom compares the tightest usage with its recommended maximum.
 func (c *Cluster) describeHeadroom(u *plan.ResourceUsage) string {
 	text := format.Capitalize(describeBottleneck(u)) + " is at " + format.WholePercent(u.Utilization())
-	if n := c.brokerCount(); u.Resource == plan.DiskSpace {
+	n := c.brokerCount()
+	if u.Resource == plan.DiskSpace {
 		text = "The disks are " + format.WholePercent(u.Utilization()) + " full"
 		if c.PlanningRequest.Demand.NeedsRoomForLostBroker(c.BrokerCapacity, n) {
 			text = fmt.Sprintf("The disks are %s full, or %s with the replicas of a lost broker", format.WholePercent(u.Utilization()*float64(n-1)/float64(n)), format.WholePercent(u.Utilization()))
@@ -94,7 +96,8 @@ func (c *Cluster) describeHeadroom(u *plan.ResourceUsage) string {
 		return text + ", which is less headroom than recommended" + most + "."
 	}
 	text += ", which leaves the recommended headroom" + most
-	if clause, _ := describeToleratedFailure(c.Spec, c.PlanningRequest.Demand.ToleratedFailure); u.State == plan.Healthy && u.Resource != plan.DiskSpace {
+	clause, _ := describeToleratedFailure(c.Spec, c.PlanningRequest.Demand.ToleratedFailure)
+	if u.State == plan.Healthy && u.Resource != plan.DiskSpace {
 		text += clause
 	}
 	return text + "."
@@ -103,7 +106,8 @@ func (c *Cluster) describeHeadroom(u *plan.ResourceUsage) string {
 // describeOtherConcerns returns sentences on recovery, replica counts, a single producer and an unknown disk size, or "".
 func (c *Cluster) describeOtherConcerns(verdict result.Verdict) (text string) {
 	usages := c.assess().Usages
-	if first := plan.FirstToReachLimit(usages); verdict == result.Pass && first.State.IsRecovery() && first.FractionOfAllowedLoad() > 1 {
+	first := plan.FirstToReachLimit(usages)
+	if verdict == result.Pass && first.State.IsRecovery() && first.FractionOfAllowedLoad() > 1 {
 		text += " At this load, " + first.State.Label() + " takes longer than its target."
 	}
 	if replicas := replicaUsage(usages); replicas.FractionOfAllowedLoad() > 1 {
@@ -123,7 +127,8 @@ func describeExcessReplicas(mean, recommended float64) string {
 // describeSingleInstance returns a sentence on a placeholder instance that cannot send a multiple of its traffic, or "".
 func (c *Cluster) describeSingleInstance(traffic float64) string {
 	c.assess()
-	if i := slices.IndexFunc(c.allLimits, c.isOfPlaceholderInstance); i >= 0 && c.allLimits[i].Traffic < traffic && c.LoadAssumption == "" {
+	i := slices.IndexFunc(c.allLimits, c.isOfPlaceholderInstance)
+	if i >= 0 && c.allLimits[i].Traffic < traffic && c.LoadAssumption == "" {
 		return fmt.Sprintf("Producer %s needs more than one instance above a total load of %s.", c.allLimits[i].Producer, c.formatCapacityAt(&c.allLimits[i]))
 	}
 	return ""
@@ -194,7 +199,8 @@ func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 func describeConnectionFix(spec *scenario.Spec, limit *plan.Limit) string {
 	for _, l := range spec.ConnectionLoads() {
 		isSubject := l.IsReplication() && !limit.IsOfClient() || l.Producer != nil && l.Producer.Name == limit.Producer || l.Group != nil && l.Group.Name == limit.Group
-		if settings := spec.DescribeAutotuning(&l); isSubject && settings != "" && l.Utilization() > scenario.SaturatedConnectionUtilization {
+		settings := spec.DescribeAutotuning(&l)
+		if isSubject && settings != "" && l.Utilization() > scenario.SaturatedConnectionUtilization {
 			return "Set " + settings + "."
 		}
 	}

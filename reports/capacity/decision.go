@@ -100,7 +100,8 @@ func (p *Planner) decideProvider() string {
 			continue
 		}
 		c, gap := x.InstanceCatalogue, x.BestPlan().Cost.Total()-p.BestPlan().Cost.Total()
-		if extra := x.BestPlan().Cost.PriceOf(plan.CostZoneTransfer) - p.BestPlan().Cost.PriceOf(plan.CostZoneTransfer); c.Cloud == p.InstanceCatalogue.Cloud && gap > 0 && extra >= gap {
+		extra := x.BestPlan().Cost.PriceOf(plan.CostZoneTransfer) - p.BestPlan().Cost.PriceOf(plan.CostZoneTransfer)
+		if c.Cloud == p.InstanceCatalogue.Cloud && gap > 0 && extra >= gap {
 			text = fmt.Sprintf("%s %s is cheaper than %s because it does not charge for replication between zones.", text, p.InstanceCatalogue.Title, c.Title)
 		}
 		return text + " " + c.Title + " is self-managed, so it also takes more staff time."
@@ -138,7 +139,8 @@ func (p *Planner) describeTwoZones() string {
 	d.SimulatedConsumers = 0 // Two zones need more spare consumers than were simulated, so both prices are calculated.
 	three := p.BestPlan().ResizedFor(new(d))
 	d.Zones, d.ReplicationFactor, d.MinBrokers = 2, 2, 0
-	if x := p.BestPlan().ResizedFor(&d); x != nil && three != nil && x.Catalogue.Managed != nil && x.Cost.Total() < three.Cost.Total() {
+	x := p.BestPlan().ResizedFor(&d)
+	if x != nil && three != nil && x.Catalogue.Managed != nil && x.Cost.Total() < three.Cost.Total() {
 		return fmt.Sprintf(" A cluster in two zones would save about %s per month (not simulated), but a zone outage would leave a single copy of the data.",
 			p.formatPrice(format.RoundSignificant(three.Cost.Total()-x.Cost.Total(), 2)))
 	}

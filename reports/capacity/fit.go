@@ -80,7 +80,8 @@ func (c *Cluster) headroomSection(fit *plan.WorkloadCapacityCheck, after *plan.D
 	for _, warning := range plan.QuotaWarnings(spec) {
 		s.Notes = append(s.Notes, format.Sentence(warning))
 	}
-	if n := c.brokerCount(); c.BrokerCapacity.DiskSize == 0 {
+	n := c.brokerCount()
+	if c.BrokerCapacity.DiskSize == 0 {
 		addNotef(&s, "Each broker needs %s of disk space instead of %s. To check whether it has enough, set the disk size with --disk.",
 			format.DiskSize(after.RequiredDiskSize(c.BrokerCapacity, n)), format.DiskSize(before.RequiredDiskSize(c.BrokerCapacity, n)))
 	}

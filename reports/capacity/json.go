@@ -135,7 +135,8 @@ func (p *Planner) JSON() RecommendationJSON {
 		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
 	}
 	j.PlatformNotes = p.PlatformNotes()
-	if j.InputWarnings = p.inputWarnings(); p.Spec != nil {
+	j.InputWarnings = p.inputWarnings()
+	if p.Spec != nil {
 		j.CompressionNote = p.Spec.DescribeCompressionRatios()
 	}
 	for i := range a.PlansByLoad {

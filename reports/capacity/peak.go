@@ -226,7 +226,8 @@ func (p *PeakPage) describeConcerns() (sentences []string) {
 		sentences = append(sentences, "The disks are already too full at today's traffic.")
 	}
 	if a.Holds && slices.ContainsFunc(a.Today.Limits, func(l plan.Limit) bool { return l.IsDiskSpace() }) {
-		if used := p.peakDiskBytes() / float64(p.BrokerCapacity.DiskSize); used*peak.DiskMargin > plan.MaxDiskUsage(p.Spec) {
+		used := p.peakDiskBytes() / float64(p.BrokerCapacity.DiskSize)
+		if used*peak.DiskMargin > plan.MaxDiskUsage(p.Spec) {
 			sentences = append(sentences, "The fullest disk reaches "+format.WholePercent(used)+", which leaves almost no margin.")
 		}
 	}

@@ -166,7 +166,8 @@ func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
 		})
 	}
 	today := p.Answer.Today
-	if q := today.Catalogue.Quotas(today.Hardware()); sets(".hardware.disk") && q.VolumeSize > 0 && !q.CanShrinkVolumes && p.Answer.Traffic.For > 0 {
+	q := today.Catalogue.Quotas(today.Hardware())
+	if sets(".hardware.disk") && q.VolumeSize > 0 && !q.CanShrinkVolumes && p.Answer.Traffic.For > 0 {
 		addNotef(s, "A volume cannot shrink, so larger disks are also paid for after the peak.")
 	}
 	for i, c := range p.Answer.Changes {
@@ -287,7 +288,8 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 		}
 	}
 	s := p.comparisonSection("Other providers", names, clusters)
-	if s.Steps, s.Notes = steps, notes; len(clusters) > 0 {
+	s.Steps, s.Notes = steps, notes
+	if len(clusters) > 0 {
 		addNotef(&s, "The prices leave out the migration and the people who operate the cluster.")
 	}
 	if len(clusters) > 0 && len(p.Answer.Changes) > 0 {

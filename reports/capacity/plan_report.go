@@ -47,7 +47,8 @@ func (p *Planner) Report() *render.CapacityReport {
 // load. The spec may be nil.
 func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []string) {
 	if spec != nil {
-		if warnings = spec.AmbiguityWarnings(); HasGuessedConsumers(spec) {
+		warnings = spec.AmbiguityWarnings()
+		if HasGuessedConsumers(spec) {
 			warnings = append(slices.Clip(warnings), "The consumers are a guess. Set the number of groups that read all topics with --groups, or edit the scenario and delete the guess mark.")
 		}
 		if hasGuessedTopicRates(spec) {

@@ -107,7 +107,8 @@ func otherAcks(spec *scenario.Spec) (acks string, overrides []scenario.Override)
 	}
 	for i := range spec.Producers {
 		path := "producers." + spec.Producers[i].Name + ".config."
-		if overrides = append(overrides, scenario.Override{Path: path + "acks", Value: acks}); acks == "1" {
+		overrides = append(overrides, scenario.Override{Path: path + "acks", Value: acks})
+		if acks == "1" {
 			overrides = append(overrides, scenario.Override{Path: path + "enable.idempotence", Value: "false"})
 		}
 	}
@@ -130,7 +131,8 @@ func (p *Planner) addSafetyOption(o *SafetyOption, change func(*plan.Demand)) {
 	o.planner = *p
 	o.planner.Request = new(*p.Request)
 	d, best, c := &o.planner.Request.Demand, p.BestPlan(), p.InstanceCatalogue
-	if change(d); *d != p.Request.Demand {
+	change(d)
+	if *d != p.Request.Demand {
 		d.MinBrokers = max(d.MinBrokers, p.brokersRequiredBySimulation())
 		best = best.ResizedFor(new(o.planner.peakDemand()))
 	}
@@ -262,7 +264,8 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 }
 
 func describeCoverageWithoutHumanError(y result.YearlyResult) string {
-	if i := slices.IndexFunc(y.Covered, func(s result.FailureScope) bool { return s.Failure == result.HumanError }); i >= 0 {
+	i := slices.IndexFunc(y.Covered, func(s result.FailureScope) bool { return s.Failure == result.HumanError })
+	if i >= 0 {
 		y.LeftOut, y.Covered = append(slices.Clip(y.LeftOut), y.Covered[i]), slices.Concat(y.Covered[:i], y.Covered[i+1:])
 	}
 	return y.DescribeCoverage()

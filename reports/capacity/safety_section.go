@@ -44,7 +44,8 @@ func (p *Planner) safetySection() render.CapacitySection {
 		addNotef(&s, "The standby's RTO is an assumption: producers switch regions after %s. Writes during that time may fail, and are not counted in the RPO.", format.RoundedDuration(plan.FailoverDelay))
 	}
 	for i := range options {
-		if note := "Some figures are missing: " + options[i].Problem + "."; options[i].Problem != "" && !slices.Contains(s.Notes, note) {
+		note := "Some figures are missing: " + options[i].Problem + "."
+		if options[i].Problem != "" && !slices.Contains(s.Notes, note) {
 			s.Notes = append(s.Notes, note)
 		}
 	}

@@ -67,7 +67,8 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 	}
 	c := steps[0].Plan.Catalogue
 	from, to := format.Money(steps[0].Plan.Cost.Total()+steps[0].Saving, c.Currency), format.Money(steps[len(steps)-1].Plan.Cost.Total(), c.Currency)
-	if s.Title = title + " per month"; from != to {
+	s.Title = title + " per month"
+	if from != to {
 		s.Title = fmt.Sprintf("%s: from %s to %s per month", title, from, to)
 	}
 	for i := range steps {
@@ -103,7 +104,8 @@ func savingsJSON(req *plan.SizingRequest, steps []plan.SavingStep) (all []Cluste
 func (p *Planner) savingsSection() render.CapacitySection {
 	if n := len(p.AppliedSavings); n > 0 {
 		s := stepsSection("Savings in this plan", p.Request, p.AppliedSavings)
-		if final := p.formatPrice(p.BestPlan().Cost.Total()); final != p.formatPrice(p.AppliedSavings[n-1].Plan.Cost.Total()) {
+		final := p.formatPrice(p.BestPlan().Cost.Total())
+		if final != p.formatPrice(p.AppliedSavings[n-1].Plan.Cost.Total()) {
 			addNotef(&s, "The cluster was sized again after these steps, and costs %s per month.", final)
 		}
 		return s

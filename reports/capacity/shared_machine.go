@@ -23,7 +23,8 @@ func (c *Cluster) explainSharedMachine(r *render.CapacityReport, spec *scenario.
 	if !c.BrokerCapacity.IsShared(u.Resource) {
 		return
 	}
-	switch r.HardwareGuess = hardwareGuess(spec, &u); {
+	r.HardwareGuess = hardwareGuess(spec, &u)
+	switch {
 	case r.HardwareGuess != nil:
 		r.Verdict, r.Fix = result.Inconclusive, ""
 	case u.FractionOfAllowedLoad() > 1:

@@ -74,7 +74,8 @@ func (s *script) reportPlans(t *testing.T, d *datadriven.TestData, catalogues ..
 		}
 		planners = append(planners, p)
 	}
-	if slices.SortStableFunc(planners, (*Planner).CompareRank); len(planners) > 1 {
+	slices.SortStableFunc(planners, (*Planner).CompareRank)
+	if len(planners) > 1 {
 		planners[0].Providers = planners
 	}
 	report := formatReport(planners[0].Report(), d)

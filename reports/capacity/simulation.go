@@ -83,7 +83,8 @@ func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Pl
 		}
 		if model, _ := models.ChooseModel(spec, modelname.Auto); model == modelname.Batch {
 			before := work
-			if work += batch.EstimateWork(spec) * float64(spec.Replications); before > 0 && work > maxTotalWork {
+			work += batch.EstimateWork(spec) * float64(spec.Replications)
+			if before > 0 && work > maxTotalWork {
 				return nil, errWorkBudgetExceeded
 			}
 		}
@@ -97,7 +98,8 @@ func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Pl
 func (p *Planner) ApplySimulationOutcomes(outcomes []proof.PlanVerification) {
 	plans := p.Recommendation.Plans
 	for i := range outcomes {
-		if cost, price := &outcomes[i].Plan.Cost, p.autoscaledConsumerCost(&outcomes[i]); price > 0 {
+		cost, price := &outcomes[i].Plan.Cost, p.autoscaledConsumerCost(&outcomes[i])
+		if price > 0 {
 			cost.Consumers = price
 		}
 	}
@@ -138,7 +140,8 @@ func (p *Planner) correctAutoscalingSaving(price float64) {
 // be enlarged. It returns nil if there is none.
 func (p *Planner) CheaperRunnerUp() *plan.Plan {
 	for i := range p.RunnersUp {
-		if x := &p.RunnersUp[i]; p.hasFailedSimulation() || p.brokersRequiredBySimulation() > 0 && x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total() {
+		x := &p.RunnersUp[i]
+		if p.hasFailedSimulation() || p.brokersRequiredBySimulation() > 0 && x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total() {
 			return x
 		}
 	}

@@ -117,7 +117,8 @@ func worstUsageByResource(usages []plan.ResourceUsage) (worst []plan.ResourceUsa
 		return append(quotas, replicaUsage(usages))
 	}
 	for r := plan.NetworkIn; r <= plan.PartitionCount; r++ {
-		if all := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return u.Resource != r || u.State.IsRecovery() }); len(all) > 0 {
+		all := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return u.Resource != r || u.State.IsRecovery() })
+		if len(all) > 0 {
 			worst = append(worst, plan.UsageClosestToLimit(all))
 		}
 	}

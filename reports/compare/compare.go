@@ -69,7 +69,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c.computeGeometricMeans()
 	c.describeMethodology(&p)
-	if c.RunsNeeded = c.computeRunsNeeded(&p, rows); c.RunsNeeded > 0 && len(o.MetricPatterns) == 0 && !o.FailOnRegression {
+	c.RunsNeeded = c.computeRunsNeeded(&p, rows)
+	if c.RunsNeeded > 0 && len(o.MetricPatterns) == 0 && !o.FailOnRegression {
 		c.testTotalLoss(rows)
 	}
 	c.addWarnings(&p, rows)

@@ -108,7 +108,8 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	if !paired.HasPairedReplications || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
 		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
 	}
-	if d := row.PairedDifference; d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || d.Low > 0.1 || d.High < 0.1 {
+	d := row.PairedDifference
+	if d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
 	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
@@ -147,7 +148,8 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.EstimateB.IsOneSidedBound || !math.IsNaN(float64(nines.Difference)) {
 		t.Errorf("nines: %+v; want the share's verdict, a bound, and no difference", nines)
 	}
-	if share := findRow(t, c, "durability.acked"); share.Estimator != "pooled" || !(math.Abs(float64(share.Difference)-0.002) <= 1e-9) {
+	share := findRow(t, c, "durability.acked")
+	if share.Estimator != "pooled" || !(math.Abs(float64(share.Difference)-0.002) <= 1e-9) {
 		t.Errorf("durability: %s, +%v; want pooled, +0.002", share.Estimator, share.Difference)
 	}
 }
@@ -278,7 +280,8 @@ func TestRegressionGateExitCodes(t *testing.T) {
 		if got.ExitCode() != c.want {
 			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.RegressionCheck.Message)
 		}
-		if marked := slices.ContainsFunc(got.Rows, func(r compare.Row) bool { return r.IsRegression }); marked != (c.want == 99) {
+		marked := slices.ContainsFunc(got.Rows, func(r compare.Row) bool { return r.IsRegression })
+		if marked != (c.want == 99) {
 			t.Errorf("%s: a row is marked %v", c.name, marked)
 		}
 	}
@@ -447,7 +450,8 @@ func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	if err := json.Unmarshal(first.Bytes(), &read); err != nil {
 		t.Fatal(err)
 	}
-	if row := findRow(t, &read, "durability.acked.nines"); !row.EstimateA.IsOneSidedBound || !math.IsNaN(float64(row.Difference)) {
+	row := findRow(t, &read, "durability.acked.nines")
+	if !row.EstimateA.IsOneSidedBound || !math.IsNaN(float64(row.Difference)) {
 		t.Errorf("nines came back as %+v", row)
 	}
 	if read.RegressionCheck == nil || read.RegressionCheck.Verdict != compare.RegressionCheckNoData {
@@ -466,7 +470,8 @@ func TestAcksZeroIsNotRatedBetterOnAckedLoss(t *testing.T) {
 	}
 	acksZero.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
 	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withRegressionCheck(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0))} {
-		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.RegressionCheck.Verdict != compare.RegressionCheckPass {
+		got := findRow(t, c, "records.lost.acked").Verdict
+		if got != compare.Differs || c.RegressionCheck.Verdict != compare.RegressionCheckPass {
 			t.Errorf("records.lost.acked: %v, gate %+v", got, c.RegressionCheck)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A SettingChange is a setting whose value differs between the files of A and those of B.
@@ -53,7 +53,8 @@ func readFileSettings(f scenario.File) (all []writtenSetting) {
 	if !slices.Contains([]string{".yaml", ".yml", ".properties"}, extension) {
 		return nil
 	}
-	if all = readYAMLSettings(f.Text); len(all) > 0 && extension != ".properties" {
+	all = readYAMLSettings(f.Text)
+	if len(all) > 0 && extension != ".properties" {
 		return all
 	}
 	all = nil

@@ -55,7 +55,8 @@ func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...
 	if a.Version != b.Version {
 		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference", describeVersion(a.Version), describeVersion(b.Version))
 	}
-	if durationA, durationB := a.About.Duration, b.About.Duration; durationA > 0 && durationB > 0 && durationA != durationB {
+	durationA, durationB := a.About.Duration, b.About.Duration
+	if durationA > 0 && durationB > 0 && durationA != durationB {
 		warnf("A covers %s of load and B %s, so their counts and total times are not comparable",
 			format.Duration(durationA), format.Duration(durationB))
 	}
@@ -90,7 +91,8 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		warnf("%s", c.TooFewRunsWarning())
 	}
 	for _, absent := range c.SkippedMetrics {
-		if _, labels := result.SplitMetricName(absent.Metric); !onlyOneProduces && labels == "" && absent.isObservedByOne {
+		_, labels := result.SplitMetricName(absent.Metric)
+		if !onlyOneProduces && labels == "" && absent.isObservedByOne {
 			warnf("%s was %s", absent.Metric, absent.Reason)
 		}
 	}
@@ -174,7 +176,8 @@ func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func
 	seen := map[string]bool{}
 	for _, r := range rows {
 		a, b := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
-		if _, labels := result.SplitMetricName(r.Metric); seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
+		_, labels := result.SplitMetricName(r.Metric)
+		if seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
 			continue
 		}
 		seen[r.Metric] = true
@@ -194,7 +197,8 @@ func relayResultWarnings(warnf func(string, ...any), side string, warnings []dia
 			disturbed++
 			continue
 		}
-		if otherCount++; otherCount <= maxShown {
+		otherCount++
+		if otherCount <= maxShown {
 			warnf("%s: %s", side, strings.TrimSpace(w.Text))
 		}
 	}

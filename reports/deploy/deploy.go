@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -89,7 +89,8 @@ func (c *Cluster) clientProtocols() (hasTLS, hasPlaintext bool) {
 	}
 	for i := range c.Spec.Groups {
 		g := &c.Spec.Groups[i]
-		if add(g.Config.TLS); g.Writer != nil {
+		add(g.Config.TLS)
+		if g.Writer != nil {
 			add(g.Writer.Config.TLS)
 		}
 	}
@@ -165,7 +166,8 @@ func formatComment(title string, items []string) string {
 func resourceName(name string) string {
 	const maxLength = 30 // Strimzi appends pool names and suffixes, and Kubernetes allows 63 characters.
 	clean := strings.TrimLeft(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(name), "-"), "-0123456789")
-	if clean = strings.TrimRight(clean[:min(len(clean), maxLength)], "-"); clean == name && name != "" {
+	clean = strings.TrimRight(clean[:min(len(clean), maxLength)], "-")
+	if clean == name && name != "" {
 		return name
 	}
 	return fmt.Sprintf("%s-%.3x", cmp.Or(clean, "kafka"), sha256.Sum256([]byte(name)))

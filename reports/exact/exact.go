@@ -175,7 +175,8 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 	advance := func(runs int) {
 		mutex.Lock()
 		defer mutex.Unlock()
-		if done += runs; onProgress != nil && len(trials) > 0 {
+		done += runs
+		if onProgress != nil && len(trials) > 0 {
 			onProgress(done, len(trials))
 		}
 	}

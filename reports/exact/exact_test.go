@@ -174,7 +174,8 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 
 func TestWindowAtEndOfRunIsUnfinished(t *testing.T) {
 	t.Parallel()
-	if w := compareWith(t, `faults=[{at: 14399 s, kind: consumer_pause, target: member 1 of readers, duration: 20 s}]`)[0]; !w.IsUnfinished {
+	w := compareWith(t, `faults=[{at: 14399 s, kind: consumer_pause, target: member 1 of readers, duration: 20 s}]`)[0]
+	if !w.IsUnfinished {
 		t.Errorf("got %+v, want an unfinished window", w)
 	}
 }

@@ -110,7 +110,8 @@ func (r *longRun) startOfExcerpt(measured span) time.Duration {
 	start := measured.from - shortWarmup
 	for i := range r.spec.Faults {
 		// MirrorMaker 2 translates an offset within one interval, and writes it to the other cluster within another.
-		if f := &r.spec.Faults[i]; f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.from && f.At < measured.to {
+		f := &r.spec.Faults[i]
+		if f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.from && f.At < measured.to {
 			start = min(start, measured.from-shortWarmup-2*f.Switch.Every)
 		}
 	}

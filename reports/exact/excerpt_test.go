@@ -24,7 +24,8 @@ func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
 	original := workload.NewCurve(rate, 7*scenario.Day)
 	part := workload.NewCurve(rateIn(rate, period), period.to-period.from)
 	for at := time.Duration(0); at < period.to-period.from; at += time.Second {
-		if got, want := part.Rate(sim.Time(at)), original.Rate(sim.Time(period.from+at)); !(math.Abs(float64(got/want)-1) <= 1e-3) {
+		got, want := part.Rate(sim.Time(at)), original.Rate(sim.Time(period.from+at))
+		if !(math.Abs(float64(got/want)-1) <= 1e-3) {
 			t.Errorf("the rate at %v is %v, want %v", at, got, want)
 		}
 	}
@@ -33,7 +34,8 @@ func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
 func TestSkipNamesTheLargerBacklog(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]float64{{0, 700}, {700, 0}} {
-		if skip := skipForBacklog(result.SkipProducerBacklog, "Producer p", c[0], c[1]); !strings.Contains(skip.Words, "700") {
+		skip := skipForBacklog(result.SkipProducerBacklog, "Producer p", c[0], c[1])
+		if !strings.Contains(skip.Words, "700") {
 			t.Errorf("backlogs of %v: %s", c, skip.Words)
 		}
 	}

@@ -135,7 +135,8 @@ func compareFigures(trials []*trial) map[string]result.ExactFigures {
 		isComputed := false
 		for _, t := range trials {
 			flow, control = append(flow, t.flow[i].value), append(control, t.control[i].value)
-			if isComputed = isComputed || !t.flow[i].isOmitted; t.batch != nil && !t.batch[i].isOmitted {
+			isComputed = isComputed || !t.flow[i].isOmitted
+			if t.batch != nil && !t.batch[i].isOmitted {
 				batch = append(batch, t.batch[i].value)
 			}
 		}

@@ -139,7 +139,8 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 		needed = maxRecoveryTime
 	}
 	for at = m.at; at < limit && quiet < needed; at += stateInterval {
-		if quiet += stateInterval; (view{r.scene, span{at, min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
+		quiet += stateInterval
+		if (view{r.scene, span{at, min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
 			quiet = 0
 		}
 	}
@@ -216,13 +217,15 @@ func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
 	trivialLags, trivialBuffers := r.trivialBacklogs(long.from)
 	for i := range long.Producers {
 		p := &long.Producers[i]
-		if n, short := long.atStart(p.Buffered), control.atStart(control.Producers[i].Buffered); isApart(n, short, result.ExactFactor, trivialBuffers[i]) {
+		n, short := long.atStart(p.Buffered), control.atStart(control.Producers[i].Buffered)
+		if isApart(n, short, result.ExactFactor, trivialBuffers[i]) {
 			return skipForBacklog(result.SkipProducerBacklog, "Producer "+p.Name, n, short)
 		}
 	}
 	for i := range long.Groups {
 		g := &long.Groups[i]
-		if n, short := long.atStart(g.Lag), control.atStart(control.Groups[i].Lag); isApart(n, short, result.ExactFactor, trivialLags[i]) {
+		n, short := long.atStart(g.Lag), control.atStart(control.Groups[i].Lag)
+		if isApart(n, short, result.ExactFactor, trivialLags[i]) {
 			return skipForBacklog(result.SkipConsumerBacklog, "Group "+g.Name, n, short)
 		}
 	}

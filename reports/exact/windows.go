@@ -117,7 +117,8 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 		w = s.newWindow(moments, limit, shortRecoveryTime)
 		x, isLarge = s.firstRun.newExcerpt(w.span), false
 	}
-	if w.skip = s.checkSize(x); w.skip == nil && !isLarge {
+	w.skip = s.checkSize(x)
+	if w.skip == nil && !isLarge {
 		if _, w.skip, err = s.reproduce(ctx, s.firstRun, w.span); err != nil {
 			return err
 		}
@@ -133,7 +134,8 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 		}
 		s.windows = s.windows[:count] // All parts are skipped for the same reason as the whole window.
 	}
-	if s.windows = append(s.windows, w); w.skip == nil {
+	s.windows = append(s.windows, w)
+	if w.skip == nil {
 		// The long run is repeated up to the start and up to the end of the window, on average half of it each time.
 		s.batchWork, s.flowWork = s.batchWork+x.work, s.flowWork+s.firstRun.work
 	}
@@ -156,7 +158,8 @@ func (s *study) newWindow(moments []moment, limit, maxRecovery time.Duration) *w
 func indexAfterLongestGap(moments []moment) (index int) {
 	longest := minGapToDivide
 	for i := 1; i < len(moments); i++ {
-		if gap := moments[i].at - moments[i-1].at; gap > longest || gap == longest && (index == 0 || i <= len(moments)/2) {
+		gap := moments[i].at - moments[i-1].at
+		if gap > longest || gap == longest && (index == 0 || i <= len(moments)/2) {
 			longest, index = gap, i
 		}
 	}
@@ -180,7 +183,8 @@ func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 			continue
 		}
 		e := shared
-		if e.Fault, e.Words, e.Covers = m.number, spec.DescribeFault(m.fault), result.CoversStart; m.isEnd {
+		e.Fault, e.Words, e.Covers = m.number, spec.DescribeFault(m.fault), result.CoversStart
+		if m.isEnd {
 			e.Covers = result.CoversEnd
 		}
 		entries = append(entries, e)

@@ -43,7 +43,8 @@ func (s situation) scalingDuringBacklog() scaling {
 			end = decisions[i+1].At
 		}
 		if d.Wanted > d.To && end > from {
-			if heldFor[d.Held] += end - max(from, d.At); heldFor[d.Held] >= heldFor[x.limit.Held] {
+			heldFor[d.Held] += end - max(from, d.At)
+			if heldFor[d.Held] >= heldFor[x.limit.Held] {
 				x.limit = d
 			}
 		}

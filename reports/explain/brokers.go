@@ -71,7 +71,8 @@ func (s situation) describeReadReplica() string {
 // describeResource names what slowed a broker's resource down, or else whose traffic used it.
 func (s situation) describeResource(resource wait.Reason) string {
 	broker, f := s.wait.BrokerName(), s.pathFaults()
-	if factor := map[wait.Reason]float64{wait.BrokerCPU: f.CPUFactor, wait.BrokerDisk: f.DiskFactor}[resource]; factor > 0 {
+	factor := map[wait.Reason]float64{wait.BrokerCPU: f.CPUFactor, wait.BrokerDisk: f.DiskFactor}[resource]
+	if factor > 0 {
 		return fmt.Sprintf("that of %s is %s times as slow as usual", cmp.Or(broker, "the broker"), format.Number(factor))
 	}
 	u := mainUser(s.wait.Users, resource)
@@ -93,7 +94,8 @@ func mainUser(users []wait.User, resource wait.Reason) (largest wait.User) {
 		}
 		sum := sums[u.Kind]
 		sums[u.Kind] = wait.User{Kind: u.Kind, Share: sum.Share + u.Share, Count: sum.Count + max(1, u.Count)}
-		if firsts[u.Kind] = cmp.Or(firsts[u.Kind], u); sums[u.Kind].Share > largest.Share {
+		firsts[u.Kind] = cmp.Or(firsts[u.Kind], u)
+		if sums[u.Kind].Share > largest.Share {
 			largest = sums[u.Kind]
 		}
 	}
@@ -177,7 +179,8 @@ func (s situation) describeDiskContents() string {
 		if t.Cluster != s.topic.Cluster {
 			continue
 		}
-		if totalBytes += bytes; largest == nil || bytes > largestBytes {
+		totalBytes += bytes
+		if largest == nil || bytes > largestBytes {
 			largest, largestBytes = t, bytes
 		}
 	}

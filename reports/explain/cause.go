@@ -78,7 +78,8 @@ func Waits(set *result.Set, explanations []*Explanation) (waits []wait.Wait) {
 			return
 		}
 		stored := *w
-		if stored.Timeline = nil; len(waits) < maxCharts {
+		stored.Timeline = nil
+		if len(waits) < maxCharts {
 			stored.Timeline = w.Timeline.Rounded()
 		}
 		waits = append(waits, stored)

@@ -83,7 +83,8 @@ func (s situation) describeMissingCoordinator() string {
 func (s situation) describeOversizedRecord() string {
 	name, limit := s.producer.SendSizeLimit()
 	exceeded := "its producer's " + setting(name, size(limit))
-	if ofTopic := s.topic.Config.MaxMessageBytes; float64(ofTopic) < float64(limit)*s.producer.Config.CompressionRatio {
+	ofTopic := s.topic.Config.MaxMessageBytes
+	if float64(ofTopic) < float64(limit)*s.producer.Config.CompressionRatio {
 		exceeded = setting("max.message.bytes", size(ofTopic)) + " of topic " + s.topic.Name
 	}
 	return "the group stops at a record that it cannot forward, which is larger than " + exceeded

@@ -29,7 +29,8 @@ func (s situation) describeFigure() string {
 	if describe := mappingOf(s.baseMetric()).describe; describe != nil {
 		return describe(s)
 	}
-	if p := s.largestPart(s.subject.Metric, m.AllowedLabels...); p.share > 0 && p.share < 1 && m.Kind != scenario.DistributionMetric {
+	p := s.largestPart(s.subject.Metric, m.AllowedLabels...)
+	if p.share > 0 && p.share < 1 && m.Kind != scenario.DistributionMetric {
 		return fmt.Sprintf("%s, and %s %s has the largest part (%s)", text, p.key, p.value, format.WholePercent(p.share))
 	}
 	return text + ", and no cause of it was measured"
@@ -48,7 +49,8 @@ func (s situation) largestPart(metric string, keys ...string) labelledPart {
 		largest, sum := labelledPart{key: key}, 0.0
 		for _, m := range s.set.LabelledMetrics(metric) {
 			if value, found := result.LabelValue(m.Name, key); found && m.Mean > 0 {
-				if sum += m.Mean; m.Mean > largest.share {
+				sum += m.Mean
+				if m.Mean > largest.share {
 					largest.value, largest.share = value, m.Mean
 				}
 			}
@@ -143,7 +145,8 @@ func (s situation) describeRebalances() string {
 	s = s.worst()
 	label := metricname.OfGroup(s.group.Name)
 	text := s.group.Name + " rebalanced " + format.Times(int(s.valueInRun(metricname.Rebalances+label)))
-	if s.wait = s.set.MeasuredWait(metricname.LagTime+label, wait.Max); s.wait != nil && s.wait.Run == s.subject.Run {
+	s.wait = s.set.MeasuredWait(metricname.LagTime+label, wait.Max)
+	if s.wait != nil && s.wait.Run == s.subject.Run {
 		for _, p := range s.wait.Parts.ByReason() {
 			if p.Reason == wait.Rebalance {
 				trigger, _ := s.describeEvent(p.Events[0].State)
@@ -183,7 +186,8 @@ func (s situation) describeISRShrinks() string {
 }
 
 func (s situation) describeThrottledClient() string {
-	if s = s.worst(); s.group.Name != "" {
+	s = s.worst()
+	if s.group.Name != "" {
 		s = s.on(wait.Consumer)
 	}
 	return s.describeQuota()
@@ -200,10 +204,12 @@ func (s situation) describeBrokerLoad() string {
 	rates, largest, sum := s.spec.PartitionWriteRatesByTopic(0), 0, 0.0
 	for i := range rates {
 		t := &s.spec.Topics[i]
-		if rates[i] *= float64(t.Partitions * t.ReplicationFactor); t.Cluster != s.topic.Cluster {
+		rates[i] *= float64(t.Partitions * t.ReplicationFactor)
+		if t.Cluster != s.topic.Cluster {
 			rates[i] = 0
 		}
-		if sum += rates[i]; rates[i] > rates[largest] {
+		sum += rates[i]
+		if rates[i] > rates[largest] {
 			largest = i
 		}
 	}

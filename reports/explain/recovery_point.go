@@ -88,7 +88,8 @@ func IsUnrelatedToRPO(spec *scenario.Spec, lag *wait.Wait, metric string) bool {
 func (s situation) mirrorLag() (longest *wait.Wait) {
 	seconds := 0.0
 	for _, lag := range s.peakLags() {
-		if backlog := backlogAtFailure(s.spec, lag); backlog != nil && backlog.Seconds > seconds && s.isRecoveryPointFromLag() {
+		backlog := backlogAtFailure(s.spec, lag)
+		if backlog != nil && backlog.Seconds > seconds && s.isRecoveryPointFromLag() {
 			longest, seconds = lag, backlog.Seconds
 		}
 	}
@@ -98,7 +99,8 @@ func (s situation) mirrorLag() (longest *wait.Wait) {
 // peakLags returns the peak lag of each group.
 func (s situation) peakLags() (all []*wait.Wait) {
 	for i := range s.spec.Groups {
-		if lag := s.set.MeasuredWait(metricname.LagTime+metricname.OfGroup(s.spec.Groups[i].Name), wait.Max); lag != nil {
+		lag := s.set.MeasuredWait(metricname.LagTime+metricname.OfGroup(s.spec.Groups[i].Name), wait.Max)
+		if lag != nil {
 			all = append(all, lag)
 		}
 	}
@@ -146,7 +148,8 @@ func lagBefore(t *wait.Timeline, at time.Duration) (largest wait.Reason, seconds
 		if i < 0 || i >= len(s.Seconds) {
 			break
 		}
-		if seconds += s.Seconds[i]; s.Seconds[i] > most {
+		seconds += s.Seconds[i]
+		if s.Seconds[i] > most {
 			largest, most = s.Reason, s.Seconds[i]
 		}
 	}

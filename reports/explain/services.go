@@ -39,7 +39,8 @@ func (s situation) describeExhaustedService() string {
 	}
 	last := first
 	for next, more := s.busiestDependency(first); more; next, more = s.busiestDependency(next) {
-		if name := s.spec.Services[next].Name; s.serviceSlowdown(name) != nil || s.busyShare(name) >= minBusyServiceShare {
+		name := s.spec.Services[next].Name
+		if s.serviceSlowdown(name) != nil || s.busyShare(name) >= minBusyServiceShare {
 			last = next
 		}
 	}

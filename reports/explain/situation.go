@@ -120,7 +120,8 @@ func writerOf(g *scenario.Group) *scenario.Producer {
 
 // on returns the situation of one side of the wait. That of a forwarder has the group's output topic and producer.
 func (s situation) on(side wait.Side) situation {
-	if s.side = side; side == wait.Forwarder && s.group.Forward != nil && s.group.Writer != nil {
+	s.side = side
+	if side == wait.Forwarder && s.group.Forward != nil && s.group.Writer != nil {
 		s.topicIndex, s.topic, s.producer = *s.group.Forward, &s.spec.Topics[*s.group.Forward], writerOf(s.group)
 	}
 	return s

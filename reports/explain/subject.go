@@ -265,7 +265,8 @@ func addWaitOfLoss(subject *result.Subject, w *wait.Wait, countByRun []float64) 
 	if w == nil || w.Run > len(countByRun) || !(countByRun[w.Run-1] > 0) {
 		return
 	}
-	if first := &subject.Ways[0].First; w.Run != subject.Run { // The time is that of another run.
+	first := &subject.Ways[0].First
+	if w.Run != subject.Run { // The time is that of another run.
 		from, to := w.Period()
 		*first = min(max(*first, from), to)
 	}

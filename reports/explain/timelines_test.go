@@ -143,7 +143,8 @@ func TestAutoscalerDecisionsAroundPeakLag(t *testing.T) {
 	}
 	e.Fixes = []result.Fix{{Setting: "a change", TradeOff: "a cost", Overrides: []string{"consumers.Ann's.startup=2 s", "runs=1"}}}
 	golden.File(t, "testdata/autoscaler_decisions.txt", write(t, e))
-	if set.Decisions = nil; explain.AutoscalerDecisions(spec, set) != nil {
+	set.Decisions = nil
+	if explain.AutoscalerDecisions(spec, set) != nil {
 		t.Error("a result without decisions has an explanation")
 	}
 }

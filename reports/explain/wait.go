@@ -81,7 +81,8 @@ func beforeOutage(spec *scenario.Spec, w *wait.Wait) *wait.Wait {
 	}
 	before.Parts.AddAll(forBrokers, keptShare)
 	before.Seconds = before.Parts.Total()
-	if before.At -= w.Parts.Total() - before.Seconds; before.Seconds < MinReportedDelay.Seconds() {
+	before.At -= w.Parts.Total() - before.Seconds
+	if before.Seconds < MinReportedDelay.Seconds() {
 		return nil
 	}
 	return &before

@@ -52,7 +52,8 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 		c := &candidate{setting: &table[i], row: i, class: table[i].class(), hasTarget: map[string]bool{}}
 		for _, s := range sites {
 			// A change that does not help the worst site would not improve the goal's figure.
-			if c.addSite(s, g); len(c.changes) == 0 {
+			c.addSite(s, g)
+			if len(c.changes) == 0 {
 				break
 			}
 		}
@@ -204,7 +205,8 @@ func validChanges(from *variant, changes []change) (valid []change, hasBudget bo
 		if !isParsed {
 			return nil, false
 		}
-		if pending = pending[1:]; spec != nil {
+		pending = pending[1:]
+		if spec != nil {
 			valid = append(valid, part...)
 		} else if half := len(part) / 2; half > 0 {
 			pending = slices.Insert(pending, 0, part[:half], part[half:])

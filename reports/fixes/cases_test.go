@@ -138,8 +138,10 @@ func TestEachCaseGetsItsFix(t *testing.T) {
 // the same seed must reproduce an effect that was measured in all runs.
 func checkFixHolds(t *testing.T, c *reruntest.Case, fix *result.Fix) {
 	t.Helper()
-	if e := fix.Effect; len(c.Spec.Objectives) > 0 {
-		if o := &c.With(t, append(slices.Clone(fix.Overrides), "seed=99")...).Set.Objectives[0]; o.IsMissed() || e.FailsObjective {
+	e := fix.Effect
+	if len(c.Spec.Objectives) > 0 {
+		o := &c.With(t, append(slices.Clone(fix.Overrides), "seed=99")...).Set.Objectives[0]
+		if o.IsMissed() || e.FailsObjective {
 			t.Errorf("%s is missed with %v: %g", o.Expression, fix.Overrides, o.Observed)
 		}
 	} else if e.Runs == c.Set.Replications {

@@ -50,7 +50,8 @@ func (r *round) findSmallest(ctx context.Context, c *candidate, probed int) int 
 		var probes []probe
 		for i := 1; i <= rerun.BatchSize; i++ {
 			if rung := low + max(i, i*(high-low)/(rerun.BatchSize+1)); rung < high {
-				if rungs = append(rungs, rung); c.trials[rung] == nil {
+				rungs = append(rungs, rung)
+				if c.trials[rung] == nil {
 					probes = append(probes, probe{c, rung})
 				}
 			}
@@ -171,7 +172,8 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 // breaksObjective reports whether a trial misses an objective that is met without its change.
 func (r *round) breaksObjective(run rerun.Run) bool {
 	for i := range r.spec.Objectives {
-		if l, ok := rerun.LimitOf(&r.spec.Objectives[i]); ok && l.Shortfall(run) > l.Bound && r.from.shortfall(&l) <= l.Bound {
+		l, ok := rerun.LimitOf(&r.spec.Objectives[i])
+		if ok && l.Shortfall(run) > l.Bound && r.from.shortfall(&l) <= l.Bound {
 			return true
 		}
 	}

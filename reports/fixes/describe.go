@@ -82,7 +82,8 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 			case k == 0 && !slices.Contains(described, key):
 				described = append(described, key)
 			case k > 0 && !slices.Contains(valuesByKey[key], o.Value) && slices.ContainsFunc(flags, isKept):
-				if valuesByKey[key] = append(valuesByKey[key], o.Value); len(valuesByKey[key]) == 1 {
+				valuesByKey[key] = append(valuesByKey[key], o.Value)
+				if len(valuesByKey[key]) == 1 {
 					keys = append(keys, key)
 				}
 			}
@@ -220,7 +221,8 @@ func describeAckLatency(st *step) string {
 	}
 	var items []string
 	add := func(name string, m rerun.Measure) {
-		if before, after := from.estimate(m), st.variant.estimate(m); before > 0 && after > before && after < negligibleDelay {
+		before, after := from.estimate(m), st.variant.estimate(m)
+		if before > 0 && after > before && after < negligibleDelay {
 			items = append(items, format.RoundedSeconds(after-before)+" to the "+name)
 		}
 	}
@@ -388,7 +390,8 @@ func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	}
 	switch {
 	case isDelay(m) && m.Statistic == wait.Max:
-		if after = "up to " + after; e.ValueAfterFix < negligibleDelay && e.ValueBeforeFix >= negligibleDelay {
+		after = "up to " + after
+		if e.ValueAfterFix < negligibleDelay && e.ValueBeforeFix >= negligibleDelay {
 			after = "less than " + format.Seconds(negligibleDelay)
 		}
 		return fmt.Sprintf("%s %s instead of %s (%s)", describeDelayed(m), after, before, runs)
@@ -443,7 +446,8 @@ func (s *search) describeObjectives(series []*step) (text string) {
 		o := &s.set.Objectives[i]
 		switch limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); {
 		case !ok || !canEvaluate(series, &limit):
-			if isComplete = false; o.IsBeyondLimit() {
+			isComplete = false
+			if o.IsBeyondLimit() {
 				untested = append(untested, o.Expression)
 			}
 		case v.shortfall(&limit) <= limit.Bound && o.IsBeyondLimit():
@@ -465,7 +469,8 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	if len(undecided) > 0 {
 		text += ". The test runs still miss the limit of the " + format.Names("objective", undecided)
 	}
-	if text += describeFailing(failing, "still") + describeFailing(broken, "then"); len(untested) > 0 {
+	text += describeFailing(failing, "still") + describeFailing(broken, "then")
+	if len(untested) > 0 {
 		text += ". The test runs do not evaluate the " + format.Names("objective", untested)
 	}
 	return text

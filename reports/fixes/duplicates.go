@@ -80,7 +80,8 @@ func receivesCopies(t *target) bool {
 func readCommittedOutput(t *target, _ value) (all overrides) {
 	for i := range t.spec.Groups {
 		g := &t.spec.Groups[i]
-		if reader := groupTarget(t.spec, g); readsOutputOf(t.spec, g, t.group) && !g.Config.ReadCommitted && !reader.lacks(isolationKey) {
+		reader := groupTarget(t.spec, g)
+		if readsOutputOf(t.spec, g, t.group) && !g.Config.ReadCommitted && !reader.lacks(isolationKey) {
 			all = append(all, reader.set(isolationKey, "read_committed"))
 		}
 	}

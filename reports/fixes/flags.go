@@ -110,8 +110,10 @@ func withWildcards(original *scenario.Spec, v *variant, all overrides, variableP
 	var patterns overrides
 	matches := map[scenario.Override]overrides{}
 	for _, o := range all {
-		if pattern := (scenario.Override{Path: variablePart.ReplaceAllString(o.Path, "$1*$2"), Value: o.Value}); pattern != o {
-			if matches[pattern] = append(matches[pattern], o); len(matches[pattern]) == minCount {
+		pattern := (scenario.Override{Path: variablePart.ReplaceAllString(o.Path, "$1*$2"), Value: o.Value})
+		if pattern != o {
+			matches[pattern] = append(matches[pattern], o)
+			if len(matches[pattern]) == minCount {
 				patterns = append(patterns, pattern)
 			}
 		}

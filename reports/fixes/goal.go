@@ -56,7 +56,8 @@ func goalOf(spec *scenario.Spec, set *result.Set, subject *result.Subject) *goal
 
 func goalWithoutObjective(m rerun.Measure, v *variant) *goal {
 	g := &goal{Limit: rerun.Limit{Measure: m, AppliesToEachRun: m.Statistic == wait.Max}, reported: m}
-	if g.Bound = remainingShare * v.estimate(m); isDelay(m) {
+	g.Bound = remainingShare * v.estimate(m)
+	if isDelay(m) {
 		g.Bound = max(g.Bound, negligibleDelay)
 	}
 	return g
@@ -65,7 +66,8 @@ func goalWithoutObjective(m rerun.Measure, v *variant) *goal {
 // isAllowed reports whether an objective that is not missed limits a figure.
 func isAllowed(spec *scenario.Spec, set *result.Set, m rerun.Measure) bool {
 	for i := range set.Objectives {
-		if o := &spec.Objectives[i]; (o.Metric == m.Metric || o.Metric == m.Name()) && !set.Objectives[i].IsBeyondLimit() {
+		o := &spec.Objectives[i]
+		if (o.Metric == m.Metric || o.Metric == m.Name()) && !set.Objectives[i].IsBeyondLimit() {
 			return true
 		}
 	}
@@ -160,7 +162,8 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 // returns nil if nothing does.
 func (s *search) nextGoal(v *variant, met *goal) *goal {
 	for i := range s.set.Objectives {
-		if limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); ok && s.set.Objectives[i].IsBeyondLimit() && v.shortfall(&limit) > limit.Bound {
+		limit, ok := rerun.LimitOf(&s.spec.Objectives[i])
+		if ok && s.set.Objectives[i].IsBeyondLimit() && v.shortfall(&limit) > limit.Bound {
 			return &goal{Limit: limit, isObjective: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
 		}
 	}

@@ -55,12 +55,14 @@ func checkChanges(t *testing.T, c *candidate) (checked int) {
 			continue // The search drops these when the parser rejects them.
 		}
 		action := c.describeAction(0)
-		if checked++; applyOverrides(x.target.spec, all) == nil || strings.ContainsAny(action, "<{") {
+		checked++
+		if applyOverrides(x.target.spec, all) == nil || strings.ContainsAny(action, "<{") {
 			t.Errorf("%s: %v is invalid", action, all)
 		}
 		for _, o := range slices.DeleteFunc(all, func(o scenario.Override) bool { return !strings.HasPrefix(o.Path, x.target.path+".config.") }) {
 			canonical, canonicalValue := v.Library.Catalog(v.Scope, v.Version).Canonical(x.target.keyOf(o), o.Value)
-			if name, value := v.Library.ToOwnSetting(v.Scope, canonical, canonicalValue); name != x.target.keyOf(o) || value != o.Value {
+			name, value := v.Library.ToOwnSetting(v.Scope, canonical, canonicalValue)
+			if name != x.target.keyOf(o) || value != o.Value {
 				t.Errorf("%s: the library writes %v as %s=%s", action, o, name, value)
 			}
 		}

@@ -48,7 +48,8 @@ producers: [{name: web, topic: a, record_size: 100 B, rate: {shape: steps, steps
 consumers: [{group: g, topics: [a], members: 2, processing: 40 ms, config: {max.poll.records: 10, auto.offset.reset: earliest}}]
 objectives: [records.lost.retention == 0]
 `
-	if first := searchFlow(t, "retention", text, "")[0]; first.Effect.HidesProblem || slices.Contains(first.Overrides, "consumers.g.members=3") {
+	first := searchFlow(t, "retention", text, "")[0]
+	if first.Effect.HidesProblem || slices.Contains(first.Overrides, "consumers.g.members=3") {
 		t.Errorf("got %v, want a fix that reduces the lag", first.Overrides)
 	}
 }
@@ -149,7 +150,8 @@ producers: [{name: web, topic: a, rate: 5 MB/s, record_size: 100 KB}]
 faults: [{at: 1 h, kind: replace_broker, target: broker 3, duration: 10 min}]
 objectives: [max(reassign.time) < 100 min]
 `
-	if first := searchFlow(t, "replace", text, "")[0]; first.Class != result.PaidFix || first.Effect.FailsObjective {
+	first := searchFlow(t, "replace", text, "")[0]
+	if first.Class != result.PaidFix || first.Effect.FailsObjective {
 		t.Errorf("got %+v, want a fix that meets the objective", first)
 	}
 }

@@ -75,7 +75,8 @@ func (r *round) describeUnchangedLag(c *candidate, run rerun.Run) string {
 	if !slices.ContainsFunc(s.ways, func(x way.Count) bool { return slices.Contains(c.ways, x.Way) }) {
 		return "However, " + describeUnchanged(lag, before, after)
 	}
-	if drain, found := run.Set.Metric(metricname.LagDrain + labels); found && math.IsNaN(drain.Mean) && after > worseFactor*before {
+	drain, found := run.Set.Metric(metricname.LagDrain + labels)
+	if found && math.IsNaN(drain.Mean) && after > worseFactor*before {
 		return fmt.Sprintf("However, %s reaches %s, and the group has not caught up when the run ends",
 			result.DescribeFigure(lag.Metric, lag.StatisticName()), result.FormatFigure(lag.Metric, result.Figure(after)))
 	}

@@ -110,7 +110,8 @@ func (r *round) chooseMode(ctx context.Context) {
 	if r.probed != nil {
 		return
 	}
-	if r.probed, r.isQuick = map[string]bool{}, r.from.isQuick; r.isQuick || r.set.Plane != modelname.Flow {
+	r.probed, r.isQuick = map[string]bool{}, r.from.isQuick
+	if r.isQuick || r.set.Plane != modelname.Flow {
 		return
 	}
 	if set := r.rerunner.QuickRun(ctx, r.from.spec, r.number); set != nil {
@@ -147,7 +148,8 @@ func (r *round) findWaitFix(ctx context.Context, least result.FixClass) *step {
 	w := r.sites[0].wait
 	m := rerun.MeasureOf(w.Metric, wait.Max)
 	st := r.findStep(ctx, required, math.Inf(1), func(c *candidate) bool {
-		if t := c.trials[c.top]; t != nil && t.run.Set != nil && isNearlyUnchanged(m.InOrZero(r.base), m.InOrZero(t.run)) {
+		t := c.trials[c.top]
+		if t != nil && t.run.Set != nil && isNearlyUnchanged(m.InOrZero(r.base), m.InOrZero(t.run)) {
 			return false
 		}
 		return rankOf(c.class) >= rankOf(least) && slices.ContainsFunc(w.Parts, func(p wait.Part) bool { return c.governs(p.State) })
@@ -182,7 +184,8 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 		if st != nil && (st.meetsGoal || c.trials[rung].grade == helps) {
 			return st
 		}
-		if fallback = cmp.Or(fallback, st); !r.hasBudget(u) {
+		fallback = cmp.Or(fallback, st)
+		if !r.hasBudget(u) {
 			break
 		}
 	}
@@ -253,7 +256,8 @@ func (c *candidate) overshoots() bool {
 func (r *round) admit(ctx context.Context, c *candidate) bool {
 	r.chooseMode(ctx)
 	class := c.class
-	if c.isSpent = !c.prepare(r.from) || r.probed[c.variants[c.top].spec.SHA256]; c.isSpent {
+	c.isSpent = !c.prepare(r.from) || r.probed[c.variants[c.top].spec.SHA256]
+	if c.isSpent {
 		return false
 	}
 	if c.class != class {
@@ -268,7 +272,8 @@ func (r *round) admit(ctx context.Context, c *candidate) bool {
 func (r *round) best(isEligible func(*candidate) bool) (best *candidate, bestRung int) {
 	for _, c := range r.candidates {
 		for rung := c.top; rung >= 0 && !c.isSpent && isEligible(c); rung-- {
-			if t := c.trials[rung]; t != nil && t.grade > useless && (best == nil || isBetter(c, t, best, best.trials[bestRung])) {
+			t := c.trials[rung]
+			if t != nil && t.grade > useless && (best == nil || isBetter(c, t, best, best.trials[bestRung])) {
 				best, bestRung = c, rung
 			}
 		}
@@ -307,7 +312,8 @@ func (r *round) simulate(ctx context.Context, probes []probe) {
 		jobs = append(jobs, rerun.Job{Run: r.number, Changed: p.candidate.variants[p.rung].spec, IsQuick: r.isQuick})
 	}
 	for i, set := range r.rerunner.Run(ctx, jobs) {
-		if c, rung := probes[i].candidate, probes[i].rung; set != nil {
+		c, rung := probes[i].candidate, probes[i].rung
+		if set != nil {
 			c.trials[rung] = r.rate(c, c.variants[rung], rerun.Run{Set: set})
 		}
 	}

@@ -95,7 +95,8 @@ func (s *search) solve(ctx context.Context, subject *result.Subject, find func(c
 	}
 	var outcome Outcome
 	for i, series := range find(ctx, first) {
-		if outcome.Cures = append(outcome.Cures, s.describeSeries(series)...); i == 0 && len(series) > 0 {
+		outcome.Cures = append(outcome.Cures, s.describeSeries(series)...)
+		if i == 0 && len(series) > 0 {
 			s.chosen = append(s.chosen, series)
 		}
 	}
@@ -189,7 +190,8 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 		if next == nil || len(series) == maxSteps || st.meetsGoal && start != required {
 			return series
 		}
-		if urgency = optional; !st.meetsGoal || next.isObjective {
+		urgency = optional
+		if !st.meetsGoal || next.isObjective {
 			urgency = important
 		}
 		var subject *result.Subject

@@ -215,7 +215,8 @@ func TestFixIsConfirmedByQuickRunsIfFullOnesAreExpensive(t *testing.T) {
 		return set, nil
 	}
 	all := search(t, c, "").Cures
-	if checkFlags(t, all, 0, "consumers.g.members=6"); !t.Failed() && all[0].Effect.FailsObjective {
+	checkFlags(t, all, 0, "consumers.g.members=6")
+	if !t.Failed() && all[0].Effect.FailsObjective {
 		t.Errorf("got %+v, want a fix that meets the objective", all[0])
 	}
 	golden.File(t, "testdata/quick.txt", describeFixes(all))

@@ -60,7 +60,8 @@ func appendSites(sites []*site, spec *scenario.Spec, run rerun.Run, g *goal, nam
 		s := &site{spec: spec, metric: name, ways: waysOf(run.Set, name)}
 		s.findEntries()
 		s.findCreatorsOfDuplicates()
-		if s.wait = s.findWait(run.Set, g.reported.Statistic); subject != nil && name == subject.Metric && subject.Wait != nil {
+		s.wait = s.findWait(run.Set, g.reported.Statistic)
+		if subject != nil && name == subject.Metric && subject.Wait != nil {
 			s.wait = subject.Wait
 		}
 		if len(sites) > 0 && s.wait == nil && len(s.ways) == 0 { // The model explains only figures that objectives name.
@@ -160,7 +161,8 @@ func topicsWithLabels(spec *scenario.Spec, metric string) (topics []int) {
 	name, hasName := result.LabelValue(metric, "topic")
 	cluster, hasCluster := result.LabelValue(metric, "cluster")
 	for i := range spec.Topics {
-		if t := &spec.Topics[i]; (!hasName || t.Name == name) && (!hasCluster || spec.Clusters[t.Cluster].Name == cluster) {
+		t := &spec.Topics[i]
+		if (!hasName || t.Name == name) && (!hasCluster || spec.Clusters[t.Cluster].Name == cluster) {
 			topics = append(topics, i)
 		}
 	}
@@ -197,7 +199,8 @@ func (s *site) findWait(set *result.Set, statistic wait.Statistic) (longest *wai
 		return own
 	}
 	consider := func(metric string) {
-		if w := set.MeasuredWait(metric, wait.Max); s.canFollowFrom(w) && (longest == nil || w.Seconds > longest.Seconds) {
+		w := set.MeasuredWait(metric, wait.Max)
+		if s.canFollowFrom(w) && (longest == nil || w.Seconds > longest.Seconds) {
 			longest = w
 		}
 	}

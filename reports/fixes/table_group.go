@@ -103,7 +103,8 @@ func brokerSideSetting(governed events, protocol scenario.Protocol, name string,
 		},
 		with: func(t *target, v value) overrides {
 			all := overrides{t.brokers().override("config."+prefix+name, millis, v)}
-			if least := (setting{key: "config." + prefix + "min." + name, unit: millis}); least.valueIn(t.brokers()) > v.number {
+			least := (setting{key: "config." + prefix + "min." + name, unit: millis})
+			if least.valueIn(t.brokers()) > v.number {
 				all = append(all, t.brokers().override(least.key, millis, v))
 			}
 			return all

@@ -35,7 +35,8 @@ func lastingRetries(javaName string, backoff func(*scenario.ProducerConfig) time
 			if float64(retries) < minChange*from || total < election.Seconds() {
 				continue
 			}
-			if values = append(values, value{number: float64(retries)}); total >= enough {
+			values = append(values, value{number: float64(retries)})
+			if total >= enough {
 				break
 			}
 		}

@@ -271,7 +271,8 @@ func largerRequests(t *target, from float64, u valueUnit) []value {
 
 // bufferFor returns the override that lets a producer's buffer hold a number of bytes, if it needs one.
 func bufferFor(t *target, size float64) overrides {
-	if size = bytes.round(size); size <= float64(t.producer.Config.BufferMemory) || size > maxBufferMemory {
+	size = bytes.round(size)
+	if size <= float64(t.producer.Config.BufferMemory) || size > maxBufferMemory {
 		return nil
 	}
 	return overrides{t.setNumber("config.buffer.memory", bytes, size)}
@@ -343,13 +344,15 @@ func durabilitySettings() []setting {
 func durableWrites(t *target, _ value) (all overrides) {
 	if c := &t.producer.Config; c.Acks != scenario.AcksAll {
 		all = overrides{t.set("config.acks", "all")}
-		if advised := kafkaconfig.AdvisedSocketTimeout; min(c.Librdkafka.SocketTimeout, c.DeliveryTimeout) >= 2*advised {
+		advised := kafkaconfig.AdvisedSocketTimeout
+		if min(c.Librdkafka.SocketTimeout, c.DeliveryTimeout) >= 2*advised {
 			all = append(all, t.setNumber("config.request.timeout.ms", millis, advised.Seconds()))
 			all = append(all, bufferForOutage(t, 2*advised.Seconds())...)
 		}
 	}
 	for _, topic := range t.topics() {
-		if replicas := (value{number: safeReplicationFactor}); topic.topic.ReplicationFactor < safeReplicationFactor && hasAutomaticAssignment(topic) {
+		replicas := (value{number: safeReplicationFactor})
+		if topic.topic.ReplicationFactor < safeReplicationFactor && hasAutomaticAssignment(topic) {
 			all = append(append(all, topic.override("replication_factor", count, replicas)), brokersFor(topic, replicas)...)
 		}
 		if topic.topic.Config.MinInsyncReplicas < safeMinISR {

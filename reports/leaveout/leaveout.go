@@ -95,7 +95,8 @@ func newStudy(rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, su
 		plannedShare: budgetShare, maxShare: maxBudgetShare,
 		measure: rerun.MeasureOf(subject.Metric, subject.Statistic), results: map[string]*result.Set{},
 	}
-	if s.limit, s.hasLimit = rerun.FailedLimit(spec, subject); s.hasLimit {
+	s.limit, s.hasLimit = rerun.FailedLimit(spec, subject)
+	if s.hasLimit {
 		s.limit = s.limit.NarrowedTo(subject.Metric, set)
 		s.hasLimit = s.limit.Shortfall(rerun.Run{Set: set, Index: subject.Run - 1}) > s.limit.Bound
 	}
@@ -204,7 +205,8 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 		}
 	}
 	if numbers == nil && len(tested) == len(s.entries) {
-		if numbers = s.numbersOfSufficientSets(ctx); s.isIncomplete {
+		numbers = s.numbersOfSufficientSets(ctx)
+		if s.isIncomplete {
 			return nil // An untested fault would look necessary.
 		}
 	}

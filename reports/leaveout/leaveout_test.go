@@ -66,7 +66,8 @@ func TestFaultsThatMatter(t *testing.T) {
 				if tc.flag != "" {
 					flags = append(flags, tc.flag)
 				}
-				if got := find(t, reruntest.Simulate(t, twoGroups, model, flags...), ""); !reflect.DeepEqual(got.Faults, tc.want) {
+				got := find(t, reruntest.Simulate(t, twoGroups, model, flags...), "")
+				if !reflect.DeepEqual(got.Faults, tc.want) {
 					t.Errorf("the faults are %#v, want %v; %+v", got.Faults, tc.want, got.Without)
 				}
 			})
@@ -92,7 +93,8 @@ func TestFaultThatTipsTheObjectiveMatters(t *testing.T) {
 	t.Parallel()
 	c := reruntest.Simulate(t, twoGroups, "batch", "runs=1", "consumers.ga.processing=150 ms", "objectives=[max(lag.time) < 40 s]",
 		"faults=[{at: 20 s, kind: slow_downstream, target: member 1 of ga, factor: 2, duration: 10 s}]")
-	if got := find(t, c, ""); !reflect.DeepEqual(got.Faults, []int{1}) || got.Without.WithoutAny < 0.8*got.Without.WithAll {
+	got := find(t, c, "")
+	if !reflect.DeepEqual(got.Faults, []int{1}) || got.Without.WithoutAny < 0.8*got.Without.WithAll {
 		t.Errorf("the faults are %#v, want the only one, although it adds little; %+v", got.Faults, got.Without)
 	}
 }
@@ -183,7 +185,8 @@ faults:
   - {at: 10 s, kind: group_switch, target: members of g, offsets: earliest, duration: 30 s}
 objectives: ["max(lag.time{group=g}) < 10 s"]
 `, "batch"), "")
-	if f := got.Without.Faults; len(f) != 2 || f[0].StrandsSubject || !f[0].Without.Known() || !f[1].StrandsSubject || f[1].Without.Known() {
+	f := got.Without.Faults
+	if len(f) != 2 || f[0].StrandsSubject || !f[0].Without.Known() || !f[1].StrandsSubject || f[1].Without.Known() {
 		t.Errorf("got %+v, want a figure without the loss, and a stranded group without the failover", f)
 	}
 }

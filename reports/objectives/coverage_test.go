@@ -228,7 +228,8 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 		set.SetOmissions([]result.Omission{{Metrics: result.MetricNamesWithPrefix("records.lost.", "produce.", "under_"), Reason: "overload"}})
-		if got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
+		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
+		if got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
 		}
 	}
@@ -252,7 +253,8 @@ func TestDisksPreventProofOnlyIfTheyMayFillUp(t *testing.T) {
 		for i, run := range runs {
 			run.WithValue("disk.used", c.used[i])
 		}
-		if got := evaluateOnRuns(t, result.Simulated, spec, runs, objectiveWithoutAggregate("records.lost.acked", opEqual, 0))[0]; got.Verdict != c.want {
+		got := evaluateOnRuns(t, result.Simulated, spec, runs, objectiveWithoutAggregate("records.lost.acked", opEqual, 0))[0]
+		if got.Verdict != c.want {
 			t.Errorf("disks at %v: %v, want %v", c.used, got.Verdict, c.want)
 		}
 	}

@@ -81,7 +81,8 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 	values := ev.results.Values(ev.metric)
 	for i, v := range values {
 		if !math.IsNaN(v) && v != required {
-			if exceptions++; worst < 0 || math.Abs(v-required) > math.Abs(values[worst]-required) {
+			exceptions++
+			if worst < 0 || math.Abs(v-required) > math.Abs(values[worst]-required) {
 				worst = i
 			}
 		}

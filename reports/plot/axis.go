@@ -104,7 +104,8 @@ func (hourTicks) Ticks(low, high float64) []plot.Tick {
 	const maxTicks = 9
 	step := 3600.0
 	for _, hours := range []float64{1, 2, 3, 6, 12, 24, 48, 168} {
-		if step = hours * 3600; (high-low)/step <= maxTicks {
+		step = hours * 3600
+		if (high-low)/step <= maxTicks {
 			break
 		}
 	}

@@ -162,7 +162,8 @@ func (l *barLayout) draw(c draw.Canvas) {
 func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 	style, scale, labelWidth := textStyle(tickFontSize, textColour(), false), column.FullScale, vg.Length(0)
 	for _, bar := range column.Bars {
-		if labelWidth = max(labelWidth, style.Width(bar.Label)); bar.Value > scale && !math.IsInf(bar.Value, 1) {
+		labelWidth = max(labelWidth, style.Width(bar.Label))
+		if bar.Value > scale && !math.IsInf(bar.Value, 1) {
 			scale = bar.Value
 		}
 	}

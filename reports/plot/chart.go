@@ -83,7 +83,8 @@ func (ch *timeChart) toFigure(name, title, subtitle string) *Figure {
 			shown = append(shown, l)
 		}
 	}
-	if ch.lines = shown; len(shown) == 0 {
+	ch.lines = shown
+	if len(shown) == 0 {
 		return nil
 	}
 	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: timeChartHeight}

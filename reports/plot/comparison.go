@@ -35,7 +35,8 @@ func ComparisonFigures(a, b *result.Set) []*Figure {
 			if group != "" {
 				title += " of " + group
 			}
-			if f := seriesComparisonFigure(a, b, name, title, metric.unit); f != nil && len(figures) < maxComparisonFigures {
+			f := seriesComparisonFigure(a, b, name, title, metric.unit)
+			if f != nil && len(figures) < maxComparisonFigures {
 				figures = append(figures, f)
 			}
 		}

@@ -48,7 +48,8 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullR
 	if offered == nil || served == nil {
 		return ch.toLeadFigure(set, title)
 	}
-	if at, found := shortfallEnd(offered, served, set.About.Duration.Seconds()); found && len(set.About.Faults) > 0 {
+	at, found := shortfallEnd(offered, served, set.About.Duration.Seconds())
+	if found && len(set.About.Faults) > 0 {
 		if at < minFullRecoverySeconds {
 			ch.addEvent(at, "most "+recoveryLabel, green())
 			at, found = smallShortfallEnd(offered, served, minFullRecoverySeconds, set.About.Duration.Seconds())
@@ -132,7 +133,8 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	peak := maxOrZero(line.meanValues)
 	for i := range set.Objectives {
 		// Omit a limit far above the lag, because it would flatten the curve.
-		if o := &set.Objectives[i]; (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
+		o := &set.Objectives[i]
+		if (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
 			ch.lines = append(ch.lines, chartLine{timeSeries: line.constantLike(o.Limit), label: "objective", colour: orange(), dashPattern: []vg.Length{5, 2}})
 			break
 		}
@@ -166,7 +168,8 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 		if i > top && lag.Mean[i] > peak/2 && lag.Mean[i-1] <= peak/2 {
 			relapses++
 		}
-		if next := lag.Mean[i:min(len(lag.Mean), i+1+len(lag.Mean)/24)]; !(lag.Mean[i] < 0.05*peak) || maxOrZero(next) > peak/2 {
+		next := lag.Mean[i:min(len(lag.Mean), i+1+len(lag.Mean)/24)]
+		if !(lag.Mean[i] < 0.05*peak) || maxOrZero(next) > peak/2 {
 			continue
 		}
 		i = endOfDecline(lag.Mean, i)

@@ -152,7 +152,8 @@ func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
 		l := placedLabel{marker: m, lineX: width * vg.Length(p.X.Norm(max(m.startSeconds, p.X.Min)))}
 		l.text = ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
 		size := style.Width(l.text) + 2*labelPadding
-		if l.left = l.lineX; l.left+size > width {
+		l.left = l.lineX
+		if l.left+size > width {
 			l.left -= size
 		}
 		l.right = l.left + size

@@ -21,7 +21,8 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 		{metricname.ConsumersMembers, "Group size", "members"},
 	} {
 		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
-			if f := variantComparisonFigure(t, s.Name, metric.title+" of "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariantComparisonFigures {
+			f := variantComparisonFigure(t, s.Name, metric.title+" of "+lineLabel(s.Name, "group"), metric.unit)
+			if f != nil && len(figures) < maxVariantComparisonFigures {
 				figures = append(figures, f)
 			}
 		}

@@ -74,7 +74,8 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 	significant, detected := 0, 0
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant {
-			if significant++; f.DetectedInTime {
+			significant++
+			if f.DetectedInTime {
 				detected++
 			}
 		}

@@ -41,7 +41,8 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 	if genuine := slices.DeleteFunc(slices.Clone(others), hasOnlyFalseAlarms); len(genuine) > 0 {
 		add(styleNormal, "also firing or pending: "+joinRuleNames(genuine))
 	}
-	if noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !hasOnlyFalseAlarms(a) }); len(noisy) > 0 {
+	noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !hasOnlyFalseAlarms(a) })
+	if len(noisy) > 0 {
 		add(styleWarning, "only false alarms: "+joinRuleNames(noisy))
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
@@ -337,7 +338,8 @@ func formatAlertOutcome(a *result.Alert) string {
 	case a.Error != "" && a.Fired == 0:
 		return "error"
 	case n > 0:
-		if text = format.MinutesAndSeconds(float64(a.After.P50)); n < a.Faulted {
+		text = format.MinutesAndSeconds(float64(a.After.P50))
+		if n < a.Faulted {
 			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}
 	case a.DescribeProblemsWithoutFault() != "":

@@ -106,7 +106,8 @@ func shortNames(r *audit.Report, environments []string) (names []string) {
 	for i := range r.Environments {
 		e := &r.Environments[i]
 		for _, name := range append([]string{e.Name}, e.SameAs...) {
-			if name, _, _ = strings.Cut(name, "/"); slices.Contains(environments, e.Name) && !slices.Contains(names, name) {
+			name, _, _ = strings.Cut(name, "/")
+			if slices.Contains(environments, e.Name) && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -16,7 +16,8 @@ import (
 func WriteAuditAnnotations(w io.Writer, r *audit.Report) error {
 	var out strings.Builder
 	for _, f := range productionFindings(r) {
-		if level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning"}[f.Severity]; level != "" {
+		level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning"}[f.Severity]
+		if level != "" {
 			out.WriteString(workflowCommand(level, f.Location(), "kafkasim: "+f.Rule, describeFinding(f)+"\n"+audit.HelpURL(f.Rule)))
 		}
 	}

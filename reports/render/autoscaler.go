@@ -162,7 +162,8 @@ func describeBlockedScalingReasons(all []result.Decision) string {
 	var reasons []string
 	for i := range all {
 		if d := &all[i]; d.From == d.To && d.DescribeScalingLimit() != "" {
-			if counts[d.DescribeScalingLimit()]++; counts[d.DescribeScalingLimit()] == 1 {
+			counts[d.DescribeScalingLimit()]++
+			if counts[d.DescribeScalingLimit()] == 1 {
 				reasons = append(reasons, d.DescribeScalingLimit())
 			}
 		}

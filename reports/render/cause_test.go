@@ -19,7 +19,8 @@ func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 			got = append(got, s.text)
 		}
 	}
-	if want := `--set consumers.g.members=3 --set 'consumers.$(it'\''s).processing.time=250 ms'`; strings.Join(got, " ") != want {
+	want := `--set consumers.g.members=3 --set 'consumers.$(it'\''s).processing.time=250 ms'`
+	if strings.Join(got, " ") != want {
 		t.Errorf("%q, want %s", got, want)
 	}
 }

@@ -102,7 +102,8 @@ func TestCheckReportEscapesNamesAndMessages(t *testing.T) {
 			}
 		}
 	}
-	if md := renderCheckReport(t, render.WriteCheckMarkdown, r); strings.Contains(md, "<script") || strings.Contains(md, "b</details>") {
+	md := renderCheckReport(t, render.WriteCheckMarkdown, r)
+	if strings.Contains(md, "<script") || strings.Contains(md, "b</details>") {
 		t.Errorf("Markdown takes it for markup:\n%s", md)
 	}
 	if n := strings.Count(renderCheckReport(t, render.WriteGitHubAnnotations, r), "\n"); n != 1 {

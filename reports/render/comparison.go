@@ -52,7 +52,8 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 		lead:     []block{slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c))},
 		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
 	}
-	if d.basis = "These results were " + c.A.Origin + "."; c.A.Origin != c.B.Origin {
+	d.basis = "These results were " + c.A.Origin + "."
+	if c.A.Origin != c.B.Origin {
 		d.basis = "A was " + c.A.Origin + ", and B was " + c.B.Origin + "."
 	}
 	if nameA == nameB {
@@ -86,7 +87,8 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 // summarizeComparedResults returns the names of the two results and their faults.
 func summarizeComparedResults(c *compare.Comparison) summaryList {
 	lines := summaryList{{label: "A", text: comparedResultName(&c.A, &c.B)}, {label: "B", text: comparedResultName(&c.B, &c.A)}}
-	if traffic := summarizeTraffic(c.A.About); slices.EqualFunc(traffic, summarizeTraffic(c.B.About), func(a, b summaryLine) bool { return a.text == b.text }) {
+	traffic := summarizeTraffic(c.A.About)
+	if slices.EqualFunc(traffic, summarizeTraffic(c.B.About), func(a, b summaryLine) bool { return a.text == b.text }) {
 		lines = append(lines, traffic...)
 	}
 	var faults [2]string

@@ -15,7 +15,8 @@ type sharedObjective struct {
 
 func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
 	for _, a := range c.A.Objectives {
-		if i := slices.IndexFunc(c.B.Objectives, func(b result.ObjectiveResult) bool { return b.Expression == a.Expression }); i >= 0 {
+		i := slices.IndexFunc(c.B.Objectives, func(b result.ObjectiveResult) bool { return b.Expression == a.Expression })
+		if i >= 0 {
 			all = append(all, sharedObjective{a.Expression, a.Verdict, c.B.Objectives[i].Verdict})
 		}
 	}

@@ -153,7 +153,8 @@ func TestComparisonEscapesScenarioNames(t *testing.T) {
 	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {
 		t.Fatal(err)
 	}
-	if first, _, _ := strings.Cut(markdown.String(), "\n"); !strings.Contains(first, `a\|b &lt;script&gt; \*c\* ?\[2J`) {
+	first, _, _ := strings.Cut(markdown.String(), "\n")
+	if !strings.Contains(first, `a\|b &lt;script&gt; \*c\* ?\[2J`) {
 		t.Errorf("the name came through as %s", first)
 	}
 	if strings.Contains(renderComparison(t, c, render.TerminalOptions{}), "\x1b") {

@@ -98,7 +98,8 @@ func isSmallSideEffect(r *compare.Row) bool {
 // notableDifferences returns the key metrics that differ notably. If there are none, it returns the
 // other metrics that do, and isKey is false.
 func notableDifferences(c *compare.Comparison) (all []difference, isKey bool) {
-	if all = slices.DeleteFunc(keyRows(c), func(d difference) bool { return !isNotableDifference(d.Row) }); len(all) > 0 {
+	all = slices.DeleteFunc(keyRows(c), func(d difference) bool { return !isNotableDifference(d.Row) })
+	if len(all) > 0 {
 		return all, true
 	}
 	for i := range c.Rows {
@@ -190,7 +191,8 @@ func (d difference) values() (a, b string) {
 		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""), format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")
 	}
 	for _, formatValue := range []func(float64, string) string{format.ApproximateQuantity, format.RoundedQuantity, format.Quantity} {
-		if a, b = formatValue(float64(d.EstimateA.Value), d.Unit), formatValue(float64(d.EstimateB.Value), d.Unit); a != b {
+		a, b = formatValue(float64(d.EstimateA.Value), d.Unit), formatValue(float64(d.EstimateB.Value), d.Unit)
+		if a != b {
 			return a, b
 		}
 	}
@@ -358,7 +360,8 @@ func shortResultNames(c *compare.Comparison) (a, b string) {
 			parts = append(parts, own)
 		}
 		for _, override := range s.Overrides {
-			if key, value, _ := strings.Cut(override, "="); !slices.Contains(other.Overrides, override) {
+			key, value, _ := strings.Cut(override, "=")
+			if !slices.Contains(other.Overrides, override) {
 				parts = append(parts, vary.ShortKeyName(key)+"="+value)
 			}
 		}

@@ -38,7 +38,8 @@ func describeFaults(about *result.About, first ...int) string {
 			all = append(all, text)
 		}
 	}
-	if all = slices.Concat(leading, all); len(all) > maxSummaryFaults {
+	all = slices.Concat(leading, all)
+	if len(all) > maxSummaryFaults {
 		all = append(all[:maxSummaryFaults-1], fmt.Sprintf("%d more faults", len(all)-maxSummaryFaults+1))
 	}
 	return strings.Join(all, "; ")

@@ -121,7 +121,8 @@ func riskFindings(set *result.Set) []finding {
 		if set.HasDestroyedPrimary() {
 			title, event = "Records destroyed", "destroyed with the primary cluster"
 		}
-		if f.clause = "about " + value + " acknowledged records are " + event + " after consumers have read them"; value == "1" {
+		f.clause = "about " + value + " acknowledged records are " + event + " after consumers have read them"
+		if value == "1" {
 			f.clause = "1 acknowledged record is " + event + " after consumers have read it"
 		}
 		f.metrics, f.figures = []string{metricname.RecordsTruncated}, []keyFigure{{
@@ -267,7 +268,8 @@ func lagFinding(set *result.Set, label string) finding {
 		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records"})
 	}
 	// If the samples miss the peak, a chart of the writes shows a fault better.
-	if _, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label); isPeakSampled || len(set.About.Faults) == 0 {
+	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
+	if isPeakSampled || len(set.About.Faults) == 0 {
 		f.chart = lagChart(label)
 	}
 	return f
@@ -313,7 +315,8 @@ func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
 	var main, further []keyFigure
 	for _, o := range objectivesWithVerdict(set, result.Fail) {
 		isExplained := slices.ContainsFunc(findings, func(f finding) bool { return f.explains(o) })
-		if statistic, condition := splitObjective(o.Expression); !isExplained && !math.IsNaN(o.Observed) && len(main) < 2 {
+		statistic, condition := splitObjective(o.Expression)
+		if !isExplained && !math.IsNaN(o.Observed) && len(main) < 2 {
 			main = append(main, keyFigure{statistic, formatObserved(&o), "objective: " + condition, styleError})
 		}
 	}
@@ -321,7 +324,8 @@ func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
 		if f := &findings[i]; len(f.figures) > 0 {
 			first := f.figures[0]
 			first.style = f.style
-			if main = append(main, first); f.hasTwoMainFigures {
+			main = append(main, first)
+			if f.hasTwoMainFigures {
 				main = append(main, f.figures[1:]...)
 			} else {
 				further = append(further, f.figures[1:]...)
@@ -341,7 +345,8 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 		return nil
 	}
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
-	if generated := set.MeanOrZero(metricname.RecordsGenerated); generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
+	generated := set.MeanOrZero(metricname.RecordsGenerated)
+	if generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
 		all = append(all, keyFigure{label: noLossLabel, value: "0", note: "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set)})
 	}
 	for _, q := range []struct{ metric, label string }{

@@ -68,7 +68,8 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 		if i+1 < len(all) && all[i+1].Kind == g.Kind {
 			why.scope = " This applies to " + g.DescribeScope() + "."
 		}
-		if at := slices.IndexFunc(reasons, func(r reason) bool { return r.scope == why.scope && strings.HasPrefix(why.settings, r.settings) }); at >= 0 {
+		at := slices.IndexFunc(reasons, func(r reason) bool { return r.scope == why.scope && strings.HasPrefix(why.settings, r.settings) })
+		if at >= 0 {
 			unmet[at] += ", or that " + text
 			continue
 		}
@@ -110,7 +111,8 @@ func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string
 	}
 	bounds := set.LabelledMetrics(metricname.LossBoundAcked)
 	for i := range bounds {
-		if producer, found := result.LabelValue(bounds[i].Name, "producer"); found && matchesAnyPattern(producerPatterns, producer) {
+		producer, found := result.LabelValue(bounds[i].Name, "producer")
+		if found && matchesAnyPattern(producerPatterns, producer) {
 			records += set.MaxOrZero(bounds[i].Name)
 		}
 	}

@@ -301,7 +301,8 @@ func (t *table) writeHTML(h *htmlWriter) {
 		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return displayWidth(r.cells[i]) > maxNumberWidth }) {
 			classes[i] = ` class="text"`
 		}
-		if total += spacesBetweenColumns + t.columnWidths([]int{i})[0]; total > maxPhoneWidth {
+		total += spacesBetweenColumns + t.columnWidths([]int{i})[0]
+		if total > maxPhoneWidth {
 			layout = "wide"
 		}
 	}

@@ -23,7 +23,8 @@ func TestOfflineTopicWithoutClientsIsNamed(t *testing.T) {
 	}
 	messages.Check(t, "headline", v.headline)
 	messages.Check(t, "details", summaryAsOneLine(set))
-	if set.Guarantees[0].Level = 0; summarizeUncleanElections(set) != nil {
+	set.Guarantees[0].Level = 0
+	if summarizeUncleanElections(set) != nil {
 		t.Error("enabled unclean elections are attributed to the last known leader")
 	}
 }
@@ -36,7 +37,8 @@ func TestPartitionThatNeverGetsALeaderIsOffline(t *testing.T) {
 			m.Unfinished = result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 600}
 		}
 	}
-	if topics, seconds := offlineTopics(set); len(topics) != 1 || seconds != 600 || offlineBound(set, topics) != "at least " {
+	topics, seconds := offlineTopics(set)
+	if len(topics) != 1 || seconds != 600 || offlineBound(set, topics) != "at least " {
 		t.Errorf("the topics %v are offline for %s%g s, want dlq for at least 600 s", topics, offlineBound(set, topics), seconds)
 	}
 }

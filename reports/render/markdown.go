@@ -192,7 +192,8 @@ func (t *table) writeMarkdown(m *markdownWriter) {
 
 // markdownBold escapes text and makes it bold. It returns "" if text is blank.
 func markdownBold(text string) string {
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return ""
 	}
 	return "**" + escapeMarkdown(text) + "**"
@@ -202,7 +203,8 @@ func markdownBold(text string) string {
 // or a list. It inserts zero-width spaces so that GitHub does not turn @name into a mention or #123
 // into an issue link.
 func escapeMarkdown(text string) string {
-	if text = sanitizeLine(text); strings.Contains(text, "&") {
+	text = sanitizeLine(text)
+	if strings.Contains(text, "&") {
 		text = regexp.MustCompile(`&(#?\w+;)`).ReplaceAllString(text, "&amp;$1")
 	}
 	text = strings.NewReplacer(

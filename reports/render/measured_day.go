@@ -33,7 +33,8 @@ func measuredDayReport(d *realday.Comparison) *document {
 	charts := func() []*plot.Figure { // The series that differs most comes first.
 		all := plot.SimulatedVsMeasuredDayFigures(d)
 		worst, _ := d.WorstSeries()
-		if i := slices.IndexFunc(all, func(f *plot.Figure) bool { return worst >= 0 && f.Title == d.Series[worst].Title() }); i > 0 {
+		i := slices.IndexFunc(all, func(f *plot.Figure) bool { return worst >= 0 && f.Title == d.Series[worst].Title() })
+		if i > 0 {
 			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 		}
 		return all

@@ -263,7 +263,8 @@ func metricsToShow(set *result.Set, base string) []*result.Metric {
 		m := &labelled[i]
 		// Skip a label that has only one value, because that metric would repeat the total. Also
 		// skip per-broker metrics and labels with many values; they appear only in the JSON.
-		if key := firstLabelNameOfMetric(m); countByLabel[key] > 1 && countByLabel[key] <= maxLabelValues && key != "broker" {
+		key := firstLabelNameOfMetric(m)
+		if countByLabel[key] > 1 && countByLabel[key] <= maxLabelValues && key != "broker" {
 			shown = append(shown, m)
 		}
 	}

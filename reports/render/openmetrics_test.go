@@ -96,7 +96,8 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	suffixes := map[string][]string{"counter": {"_total", "_created"}, "info": {"_info"}, "summary": {"_count", "_sum", "_created"}}
 	for name, kind := range r.typeByFamily {
 		for _, suffix := range []string{"_total", "_created", "_info", "_count", "_sum"} {
-			if base, ok := strings.CutSuffix(name, suffix); ok && slices.Contains(suffixes[r.typeByFamily[base]], suffix) {
+			base, ok := strings.CutSuffix(name, suffix)
+			if ok && slices.Contains(suffixes[r.typeByFamily[base]], suffix) {
 				t.Errorf("the family %s (%s) collides with samples of %s", name, kind, base)
 			}
 		}
@@ -126,7 +127,8 @@ func parseSampleLine(line string, fail func(string, ...any)) (series string, val
 		seen[line[i:i+equals]] = true
 		for i += equals + 2; line[i] != '"'; i++ {
 			if line[i] == '\\' {
-				if i++; !strings.ContainsRune(`\"n`, rune(line[i])) {
+				i++
+				if !strings.ContainsRune(`\"n`, rune(line[i])) {
 					fail("a bad escape at %d", i)
 				}
 			}
@@ -226,7 +228,8 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 			continue
 		}
 		for i := range want {
-			if at := values[i][0] - epochSeconds; !(math.Abs(at-want[i][0]) <= 1e-6) || !(math.Abs(values[i][1]-want[i][1]) <= 1e-9) {
+			at := values[i][0] - epochSeconds
+			if !(math.Abs(at-want[i][0]) <= 1e-6) || !(math.Abs(values[i][1]-want[i][1]) <= 1e-9) {
 				t.Errorf("%s: %v at %v s, want %v", series, values[i][1], at, want[i])
 			}
 		}

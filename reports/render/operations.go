@@ -104,7 +104,8 @@ func describeOperatorActions(set *result.Set) string {
 			actions = append(actions, fmt.Sprintf("replaced broker %d at %s", e.Facts.ReplacedBroker, set.About.Clock().Format(e.At)))
 		}
 	}
-	if n := len(set.Operator); n > 0 && !set.Operator[n-1].Facts.IsHealthy && set.Operator[n-1].Facts.Step != operator.Idle {
+	n := len(set.Operator)
+	if n > 0 && !set.Operator[n-1].Facts.IsHealthy && set.Operator[n-1].Facts.Step != operator.Idle {
 		last := set.Operator[n-1]
 		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s", set.About.Clock().Format(last.At), last.State, last.Step))
 	}

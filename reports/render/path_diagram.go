@@ -110,7 +110,8 @@ func (d *pathDiagram) writeHTML(h *htmlWriter) {
 	h.writef("<div class=\"path-diagram\"><svg viewBox=\"0 0 %d %d\" style=\"width:%dpx;max-width:100%%;min-width:%dpx\" role=\"img\" aria-label=\"%s\">\n",
 		width, d.height, width, width*4/5, "The steps from "+d.path.From+" to "+d.path.To+", as listed in the table")
 	for i, name := range d.lanes {
-		if left := i * (laneWidth + laneGap); name != "" {
+		left := i * (laneWidth + laneGap)
+		if name != "" {
 			h.writef("<g class=\"lane\"><rect x=\"%d\" width=\"%d\" height=\"%d\" rx=\"8\"/><text x=\"%d\" y=\"%d\">%s</text></g>\n",
 				left, laneWidth, d.height, left+laneWidth/2, boxLineHeight+2, elideMiddle(name, maxBoxTextWidth))
 		}

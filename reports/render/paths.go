@@ -96,7 +96,8 @@ func mergeSimilarTopics(p result.Path) result.Path {
 		for ; to < len(steps) && areSimilarTopics(&merged, &steps[to]); to++ {
 			merged.Lost += steps[to].Lost
 		}
-		if merged.Name = prefixOfCluster(merged.Cluster) + format.Count(to-from, "topic"); to-from <= maxSimilarTopics {
+		merged.Name = prefixOfCluster(merged.Cluster) + format.Count(to-from, "topic")
+		if to-from <= maxSimilarTopics {
 			merged, to = steps[from], from+1
 		}
 		for ; from < to; from++ {

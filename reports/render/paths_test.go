@@ -54,7 +54,8 @@ func TestPathInEachFormat(t *testing.T) {
 	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{Width: 40, ShowAllTables: true}))
 	golden.File(t, "testdata/path.md", markdown.String())
 	html := page.String()
-	if boxes, arrows := strings.Count(html, `<g class="step `), strings.Count(html, `class="arrow"`); boxes != 6 || arrows != 7 {
+	boxes, arrows := strings.Count(html, `<g class="step `), strings.Count(html, `class="arrow"`)
+	if boxes != 6 || arrows != 7 {
 		t.Errorf("the diagram has %d boxes and %d arrows, want 6 and 7", boxes, arrows)
 	}
 	if strings.Contains(html, "<b>ledger") || !strings.Contains(html, pathStylesheet) {

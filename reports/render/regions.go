@@ -168,13 +168,15 @@ func crossRegionFindings(set *result.Set) []finding {
 		figures: []keyFigure{{"Longest delay between regions", delay, format.ApproximateQuantity(late, "records") + " records late", styleWarning}},
 	}
 	if lost < 1 {
-		if f.nextSentence = "None is lost."; set.MeanOrZero(metricname.RecordsInFlightAtEnd) >= 1 {
+		f.nextSentence = "None is lost."
+		if set.MeanOrZero(metricname.RecordsInFlightAtEnd) >= 1 {
 			f.nextSentence = "None is lost, but about " + format.ApproximateQuantity(set.MeanOrZero(metricname.RecordsInFlightAtEnd), "records") + " are still waiting when the run ends."
 		}
 		return []finding{f}
 	}
 	f.clause, f.style, f.isAboutLoss, f.chart = "about "+lostText+" records are lost on their way to the other region", styleError, true, plot.WritesLeadChart
-	if f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleError}); late >= 1 {
+	f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleError})
+	if late >= 1 {
 		f.nextSentence, f.hasTwoMainFigures = format.Capitalize(lateText)+".", true
 	}
 	return []finding{f}
@@ -195,7 +197,8 @@ func movedSessionFindings(set *result.Set) []finding {
 
 // summarizeRegions returns summary lines on links, moved sessions, RPO and RTO.
 func summarizeRegions(set *result.Set) (lines []summaryLine) {
-	if m, found := set.Metric(metricname.RegionsDelay); found && !math.IsNaN(storedQuantile(m, 0.5)) && set.FindOmission(m.Name) == nil {
+	m, found := set.Metric(metricname.RegionsDelay)
+	if found && !math.IsNaN(storedQuantile(m, 0.5)) && set.FindOmission(m.Name) == nil {
 		lines = append(lines, summaryLine{label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
 			format.RoundedQuantity(storedQuantile(m, 0.5), "s"), format.RoundedQuantity(set.MaxOrZero(m.Name), "s"))})
 	}
@@ -216,7 +219,8 @@ func summarizeRegions(set *result.Set) (lines []summaryLine) {
 	if text := formatRecoveryTime(set, metricname.RTOProducers); text != "" {
 		times = append(times, text+" for producers")
 	}
-	if times = append(times, describeConsumerRecovery(set)...); len(times) > 0 {
+	times = append(times, describeConsumerRecovery(set)...)
+	if len(times) > 0 {
 		lines = append(lines, summaryLine{label: "RTO", text: strings.Join(times, ", ")})
 	}
 	return lines
@@ -262,7 +266,8 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 	kinds := recordLossKinds()
 	lostByKind := make([][2]float64, len(kinds))
 	for k := range kinds {
-		if i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == kinds[k].metricName && r.Statistic == "value" }); i >= 0 {
+		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == kinds[k].metricName && r.Statistic == "value" })
+		if i >= 0 {
 			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
 			a, b = a+lostByKind[k][0], b+lostByKind[k][1]
 		}

@@ -156,7 +156,8 @@ func describeEvidence(o *result.ObjectiveResult) string {
 // formatEvidenceInterval formats an objective's confidence interval. It keeps more digits if rounding
 // would make an end look equal to the limit.
 func formatEvidenceInterval(o *result.ObjectiveResult) string {
-	if limit := format.RoundedQuantity(o.Limit, o.Unit); format.RoundedQuantity(o.CI95.Low, o.Unit) == limit || format.RoundedQuantity(o.CI95.High, o.Unit) == limit {
+	limit := format.RoundedQuantity(o.Limit, o.Unit)
+	if format.RoundedQuantity(o.CI95.Low, o.Unit) == limit || format.RoundedQuantity(o.CI95.High, o.Unit) == limit {
 		return format.Interval(o.CI95.Low, o.CI95.High, o.Unit)
 	}
 	return format.RoundedInterval(o.CI95.Low, o.CI95.High, o.Unit)

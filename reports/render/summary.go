@@ -297,7 +297,8 @@ func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 // counts failovers.
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := set.MeanOrZero(metricname.LeaderFailover), set.MeanOrZero(metricname.ElectionsClean)+set.MeanOrZero(metricname.ElectionsUnclean)
-	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
+	n := math.Round(totalSeconds / failoverSeconds)
+	if failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
 		if _, hasRollingRestart := set.Metric(metricname.RestartTime); n > 1 &&
 			(hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
 			return format.Count(int(n), "failover") + perRunSuffix(set) + " of " + format.RoundedQuantity(totalSeconds/n, "s") + " each"

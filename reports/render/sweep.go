@@ -140,7 +140,8 @@ func tradeOffColumns(t *vary.Table) []plot.BarColumn {
 	}
 	var columns []plot.BarColumn
 	for _, column := range slices.Concat(byRank[:]...) {
-		if i := slices.IndexFunc(columns, func(other plot.BarColumn) bool { return slices.Equal(other.Bars, column.Bars) }); i < 0 {
+		i := slices.IndexFunc(columns, func(other plot.BarColumn) bool { return slices.Equal(other.Bars, column.Bars) })
+		if i < 0 {
 			columns = append(columns, column)
 		} else if strings.Contains(columns[i].Title, ".") { // Show equal columns once, and prefer a plain title to a metric name.
 			columns[i].Title = column.Title

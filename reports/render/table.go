@@ -66,13 +66,15 @@ func (out *terminalWriter) writeSplitTable(wideTable *table) {
 		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
 		to, width := from, min(wideTable.rowNameColumnWidth(), out.Width*9/20)
 		for ; to < len(wideTable.headers); to++ {
-			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > out.Width && to > from {
+			width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]
+			if width > out.Width && to > from {
 				break
 			}
 		}
 		t.headers = wideTable.headers[from:to]
 		for _, r := range wideTable.rows {
-			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != format.Missing }) {
+			r.cells = r.cells[from:to]
+			if slices.ContainsFunc(r.cells, func(text string) bool { return text != format.Missing }) {
 				t.rows = append(t.rows, r)
 			}
 		}

@@ -62,7 +62,8 @@ func tenantsTable(t *tenants.Table) *table {
 	brokers := tableRow{name: "brokers", indentWidth: 1}
 	for i := range t.ClusterLayouts {
 		brokerCounts := []string{strconv.Itoa(t.ClusterLayouts[i].BrokerCount)}
-		if layout := &t.ClusterLayouts[i]; layout.Name == tenants.LayoutDedicatedClusters && len(layout.Tenants) <= maxListedClusterSizes {
+		layout := &t.ClusterLayouts[i]
+		if layout.Name == tenants.LayoutDedicatedClusters && len(layout.Tenants) <= maxListedClusterSizes {
 			brokerCounts = brokerCounts[:0]
 			for _, x := range layout.Tenants {
 				brokerCounts = append(brokerCounts, strconv.Itoa(x.ClusterBrokerCount))

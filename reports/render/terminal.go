@@ -91,7 +91,8 @@ func (out *terminalWriter) writeStyled(label string, s style, text string) {
 }
 
 func (out *terminalWriter) writeWrapped(label string, labelStyle style, text string, textStyle style) {
-	if label = sanitizeLine(label); displayWidth(label) > out.Width/2 { // Let a long label flow into the text, because it would leave too little room.
+	label = sanitizeLine(label)
+	if displayWidth(label) > out.Width/2 { // Let a long label flow into the text, because it would leave too little room.
 		label, text = "", label+text
 	}
 	indent := displayWidth(label)

@@ -173,7 +173,8 @@ func isUnit(word string) bool {
 func splitAtWidth(word string, width int) (head, rest string) {
 	n := 0
 	for i, r := range word {
-		if n += runeWidth(r); n > width {
+		n += runeWidth(r)
+		if n > width {
 			return word[:i], word[i:]
 		}
 	}
@@ -188,7 +189,8 @@ func joinAndWrap(parts []string, separator string, width int) []string {
 	var lines []string
 	line := ""
 	for _, part := range parts {
-		if part = sanitizeLine(part); part == "" {
+		part = sanitizeLine(part)
+		if part == "" {
 			continue
 		}
 		if line != "" && displayWidth(line)+displayWidth(separator)+displayWidth(part) <= width {

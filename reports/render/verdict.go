@@ -30,8 +30,11 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 		sentences, s = describeFailedObjectives(set, failed, findings), styleError
 	} else if len(findings) > 0 && findings[0].isAboutWindows {
 		sentences, s = describeWindowVerdict(set, findings)
-	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 && set.HardwareGuess == nil {
-		sentences, s = addUnfailedObjectives(set, sentences, s)
+	} else {
+		sentences, s = describeFindings(set, findings)
+		if len(set.Objectives) > 0 && set.HardwareGuess == nil {
+			sentences, s = addUnfailedObjectives(set, sentences, s)
+		}
 	}
 	if coverage := set.Years.DescribeCoverage(); coverage != "" {
 		sentences = slices.Insert(sentences, 1, coverage)
@@ -49,7 +52,8 @@ func addUnfailedObjectives(set *result.Set, sentences []string, s style) ([]stri
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		return sentences, objectivesStyle
 	}
-	if outage, _ := set.DescribeOnlyOutage(); set.SurvivedFault() == "" && (outage == "" || objectivesStyle == styleSuccess) {
+	outage, _ := set.DescribeOnlyOutage()
+	if set.SurvivedFault() == "" && (outage == "" || objectivesStyle == styleSuccess) {
 		return slices.Insert(sentences, 0, sentence), objectivesStyle
 	}
 	if s == styleSuccess {
@@ -144,7 +148,8 @@ func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, 
 	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
 		return append([]string{headline + describeObservedValue(&failed[0]) + "."}, findingSentences(findings)...)
 	}
-	if headline += findings[0].clause; survived == "" {
+	headline += findings[0].clause
+	if survived == "" {
 		headline += faultClause(set, &findings[0])
 	}
 	return sentencesAfterHeadline(headline, findings)
@@ -197,7 +202,8 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
 	}
-	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
+	o := set.FindOmission(result.LostRecordMetricNames()...)
+	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
 		caveat, findings = len(findings), append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
 	}
 	switch {

@@ -57,7 +57,8 @@ func verificationReport(v *verify.Verification) *document {
 			caveats = append(caveats, s.Name+": "+text)
 		}
 	}
-	if d.setCaveats(caveats, hasModelCaveat); v.Partial {
+	d.setCaveats(caveats, hasModelCaveat)
+	if v.Partial {
 		d.verdict.notice = strings.TrimSpace(partialVerificationNotice + " " + d.verdict.notice)
 	}
 	d.lead = []block{accuracyGoalOutcomes(v)}

@@ -53,7 +53,8 @@ func seriesSections(s *verify.Series) []section {
 func describeScenarioProblems(all []verify.ScenarioProblem) (lines []string) {
 	var names []string
 	for i, o := range all {
-		if names = append(names, o.Scenario); i+1 == len(all) || all[i+1].Reason != o.Reason {
+		names = append(names, o.Scenario)
+		if i+1 == len(all) || all[i+1].Reason != o.Reason {
 			lines, names = append(lines, strings.Join(names, ", ")+": "+o.Reason), nil
 		}
 	}
@@ -85,7 +86,8 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 	count, inside := 0, 0
 	for i := range s.Misses {
 		if m := &s.Misses[i]; m.IsUnderestimate {
-			if count++; m.IsInside {
+			count++
+			if m.IsInside {
 				inside++
 			}
 		}

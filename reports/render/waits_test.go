@@ -108,7 +108,8 @@ func TestWaitsWithoutPartsChangeNothing(t *testing.T) {
 		return renderTerminal(t, set, render.TerminalOptions{ShowAllTables: true}) + renderMarkdown(t, set) + renderHTML(t, set)
 	}
 	want := renderAll()
-	if set.Waits = []wait.Wait{{Metric: "lag.time", Seconds: 1}}; renderAll() != want {
+	set.Waits = []wait.Wait{{Metric: "lag.time", Seconds: 1}}
+	if renderAll() != want {
 		t.Error("a wait without parts changes the reports")
 	}
 }

@@ -124,7 +124,8 @@ func describeWindowVerdict(set *result.Set, findings []finding) ([]string, style
 	sentences := sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings)
 	if len(set.Objectives) > 0 {
 		sentence, objectivesStyle := describeUnfailedObjectives(set)
-		if sentences = append(sentences, sentence); s == styleSuccess {
+		sentences = append(sentences, sentence)
+		if s == styleSuccess {
 			s = objectivesStyle
 		}
 	}

@@ -49,7 +49,8 @@ func yearlyFindings(set *result.Set) []finding {
 			figures: []keyFigure{{label: "Unsent records", value: value, note: period}},
 		})
 	}
-	if failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired); failed >= 1.5 {
+	failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired)
+	if failed >= 1.5 {
 		value := format.ApproximateQuantity(failed, "records")
 		all = append(all, finding{
 			clause:  "producers fail to send about " + value + " records " + period,
@@ -260,7 +261,8 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 // the assumptions.
 func yearlyModelTables(set *result.Set) []*table {
 	y := set.Years
-	if hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes(); y == nil || hasAcksZeroProducers && !hasAckedProducers {
+	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
+	if y == nil || hasAcksZeroProducers && !hasAckedProducers {
 		return nil
 	}
 	byCause := &table{title: "loss by cause", headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}

@@ -35,7 +35,8 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 		return err
 	}
 	causes := explain.Causes(r.Spec, set)
-	if set.Waits = explain.Waits(set, causes); len(causes) == 0 {
+	set.Waits = explain.Waits(set, causes)
+	if len(causes) == 0 {
 		return nil
 	}
 	first, mayRerun := causes[0], isWorthExtraRuns(r.Spec, set)
@@ -125,7 +126,8 @@ func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Exp
 	if err != nil {
 		return err
 	}
-	if cause.Faults, cause.Without = finding.Faults, finding.Without; cause.Without != nil {
+	cause.Faults, cause.Without = finding.Faults, finding.Without
+	if cause.Without != nil {
 		cause.Without.Scheduled = scheduledIndexes(r.Spec, cause.Faults)
 	}
 	ctx = progress.BeginSearch(ctx, "searching for a fix")
@@ -166,7 +168,8 @@ func (r *Replayer) explainRemainingLosses(all []result.Fix) []result.Fix {
 		}
 		changed := fixes.Apply(r.Spec, &all[k])
 		for i := range e.RemainingLosses {
-			if loss := &e.RemainingLosses[i]; changed != nil && loss.Way != way.None && loss.Way.String() != r.Results.Cause.Kind {
+			loss := &e.RemainingLosses[i]
+			if changed != nil && loss.Way != way.None && loss.Way.String() != r.Results.Cause.Kind {
 				loss.Cause = explain.DescribeLoss(changed, r.Results, loss)
 			}
 		}

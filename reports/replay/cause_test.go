@@ -123,7 +123,8 @@ faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 	want, builder := r.Results.Cause, result.NewBuilder(r.Results.Header)
 	for n := range r.Results.Replications {
 		_, run, err := models.RecordEventLog(t.Context(), r.Spec, models.Options{Plane: "batch"}, n)
-		if run.Waits, run.Ways = nil, nil; err != nil || builder.Add(run) != nil {
+		run.Waits, run.Ways = nil, nil
+		if err != nil || builder.Add(run) != nil {
 			t.Fatalf("run %d cannot be added: %v", n+1, err)
 		}
 	}

@@ -89,7 +89,8 @@ func TestReplayShowsFailoverInBothModels(t *testing.T) {
 			if p.Leader.At(16_000) != old || p.Leader.At(21_000) == old || replica.State.At(21_000) != playback.OutOfSync || replica.State.Last() != playback.InSync {
 				t.Errorf("leader %v, old leader's replica %v", p.Leader, replica.State)
 			}
-			if state := s.Nodes[old-1].State; state.At(9_999) != playback.Running || state.At(24_999) != playback.Down || state.Last() != playback.Running {
+			state := s.Nodes[old-1].State
+			if state.At(9_999) != playback.Running || state.At(24_999) != playback.Down || state.Last() != playback.Running {
 				t.Errorf("old leader's state %v", state)
 			}
 			// Each value is 50 records/s times 6 or 10 s. The margin is 4 standard deviations of a Poisson
@@ -102,7 +103,8 @@ func TestReplayShowsFailoverInBothModels(t *testing.T) {
 					t.Errorf("the %s is %d, want about %d", name, x[0], x[1])
 				}
 			}
-			if hasIncident := len(r.Incidents) == 1 && r.Incidents[0].StartedAt == 10_000; hasIncident != (model == "flow") {
+			hasIncident := len(r.Incidents) == 1 && r.Incidents[0].StartedAt == 10_000
+			if hasIncident != (model == "flow") {
 				t.Errorf("%d incidents", len(r.Incidents))
 			}
 		})

@@ -100,7 +100,8 @@ func (b *budget) chargeRun(job *Job, set *result.Set) {
 	if set != nil {
 		cost = b.meter.Add(set.Work) + b.overhead
 	}
-	if b.spent += cost; job.Changed != nil {
+	b.spent += cost
+	if job.Changed != nil {
 		b.changedCost, b.changedRuns = b.changedCost+cost, b.changedRuns+1
 	}
 }

@@ -64,7 +64,8 @@ func (m Measure) In(run Run) float64 {
 	}
 	figure := m.valueOf(metric, run)
 	if math.IsNaN(figure) && m.Name() == metricname.ReassignTime && metric.Unfinished.Runs > 0 {
-		if figure = metric.Unfinished.MinElapsedSeconds; run.Set.Reassignment != nil {
+		figure = metric.Unfinished.MinElapsedSeconds
+		if run.Set.Reassignment != nil {
 			figure = max(figure, run.Set.Reassignment.ProjectedSeconds)
 		}
 	}
@@ -90,7 +91,8 @@ func (m Measure) InOrZero(run Run) float64 {
 func (m Measure) valueOf(metric *result.Metric, run Run) float64 {
 	values := run.Set.Values(metric)
 	if metric.Kind == result.Distribution {
-		if values = metric.PerRunValues(m.StatisticName()); values == nil { // Only all runs together have other percentiles.
+		values = metric.PerRunValues(m.StatisticName())
+		if values == nil { // Only all runs together have other percentiles.
 			return run.Set.EstimateQuantile(metric, float64(m.Statistic)).Value
 		}
 	}
@@ -151,7 +153,8 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 	default:
 		l.scale = reciprocal
 	}
-	if l.Bound = l.convert(value); (op == scenario.OpLess || op == scenario.OpGreater) && l.Bound > 0 {
+	l.Bound = l.convert(value)
+	if (op == scenario.OpLess || op == scenario.OpGreater) && l.Bound > 0 {
 		l.Bound = math.Nextafter(l.Bound, 0)
 	}
 	return l, true

@@ -110,7 +110,8 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 		if full == nil && !isRepetition(sets[0], r.set, run) {
 			return ErrNotRepeatable
 		}
-		if full = sets[0].Work; isFlow {
+		full = sets[0].Work
+		if isFlow {
 			quick, r.quickRuns = sets[1], map[int]*result.Set{run: sets[1]}
 		}
 	}
@@ -141,7 +142,8 @@ func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 		if r.Kept(&jobs[i]) != nil {
 			continue
 		}
-		if r.chargeRun(&jobs[i], set); r.kept != nil {
+		r.chargeRun(&jobs[i], set)
+		if r.kept != nil {
 			r.kept[jobs[i].key()] = set
 		}
 	}
@@ -152,7 +154,8 @@ func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job) ([]*result.Set, 
 	sets, errs := make([]*result.Set, len(jobs)), make([]error, len(jobs))
 	r.ParallelFor(len(jobs), func(i int) {
 		ofJob := progress.Part(ctx, r.shareOfRun())
-		if sets[i], errs[i] = r.Kept(&jobs[i]), ctx.Err(); sets[i] == nil && errs[i] == nil {
+		sets[i], errs[i] = r.Kept(&jobs[i]), ctx.Err()
+		if sets[i] == nil && errs[i] == nil {
 			sets[i], errs[i] = r.Simulate(ofJob, jobs[i])
 		}
 		progress.Finish(ofJob)

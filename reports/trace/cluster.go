@@ -118,7 +118,8 @@ func (t *tracer) traceClusterMetadata() {
 		c := &t.ControllerChanges[i]
 		to, name := t.EndTime, "no active controller"
 		later := t.ControllerChanges[i+1:]
-		if next := slices.IndexFunc(later, func(x eventlog.ControllerChange) bool { return x.Cluster == c.Cluster }); next >= 0 {
+		next := slices.IndexFunc(later, func(x eventlog.ControllerChange) bool { return x.Cluster == c.Cluster })
+		if next >= 0 {
 			to = later[next].At
 		}
 		if c.Node != eventlog.NoIndex {

@@ -122,7 +122,8 @@ func (t *tracer) traceFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowAr
 	here := flowArrowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
 	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration, fmt.Sprintf("replicate from broker %d", t.ServerID(k.Leader)), "replicate",
 		eventArg{name: "offset", value: k.BaseOffset}, eventArg{name: "records", value: k.EndOffset - k.BaseOffset})
-	if from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader)); found {
+	from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader))
+	if found {
 		t.addFlowArrow(from, here, "replicate")
 	}
 }
@@ -159,7 +160,8 @@ func (t *tracer) traceConsumerGroups() {
 		pid, tid := t.memberThreadIDs(f.Member, fetchThreadOffset)
 		t.addDurationEvent(pid, tid, f.At, f.At+minTraceEventDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
 			eventArg{name: "offset", value: f.FromOffset}, eventArg{name: "records", value: f.ToOffset - f.FromOffset}, eventArg{name: "broker", value: int64(f.Broker) + 1})
-		if from, found := lastAppendBelowOffset(logs[f.Partition], bases[f.Partition], f.ToOffset, t.serverPID(f.Broker)); found {
+		from, found := lastAppendBelowOffset(logs[f.Partition], bases[f.Partition], f.ToOffset, t.serverPID(f.Broker))
+		if found {
 			t.addFlowArrow(from, flowArrowEndpoint{f.At, pid, tid}, "fetch")
 		}
 	}

@@ -52,7 +52,8 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
 		}
 		var measured result.Set
 		measured.SpecSHA256 = c.hash
-		if changes, found := MatchOverrides(&measured, nil, parse); !found || parse(changes).Clusters[0].Version != scenario.V40 {
+		changes, found := MatchOverrides(&measured, nil, parse)
+		if !found || parse(changes).Clusters[0].Version != scenario.V40 {
 			t.Errorf("%s: found is %t with the overrides %v, want Kafka 4.0", c.cluster, found, changes)
 		}
 	}

@@ -75,7 +75,8 @@ func findStep(set *result.Set, path *result.Path, step *result.PathStep) *result
 		return nil
 	}
 	steps := set.Paths[i].Steps
-	if k := slices.IndexFunc(steps, func(s result.PathStep) bool { return s.Kind == step.Kind && s.Name == step.Name }); k >= 0 {
+	k := slices.IndexFunc(steps, func(s result.PathStep) bool { return s.Kind == step.Kind && s.Name == step.Name })
+	if k >= 0 {
 		return &steps[k]
 	}
 	return nil

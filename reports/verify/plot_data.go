@@ -140,7 +140,8 @@ func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.Se
 		}
 	}
 	for i, w := range weights {
-		if all.Mean[i] /= w; w == 0 { // Where no result set had a value, the mean becomes NaN (0/0). Set the range to NaN too.
+		all.Mean[i] /= w
+		if w == 0 { // Where no result set had a value, the mean becomes NaN (0/0). Set the range to NaN too.
 			all.Min[i], all.Max[i] = math.NaN(), math.NaN()
 		}
 	}
@@ -187,7 +188,8 @@ func roundForPlot(v float64) float64 {
 // the predicted result sets. It skips metrics with labels, such as per-topic ones, because the
 // unlabeled total represents them.
 func pooledQuantiles(in *ScenarioInput, measured *result.Metric) (PooledDistribution, bool) {
-	if _, labels := result.SplitMetricName(measured.Name); measured.Kind != result.Distribution || labels != "" || len(measured.Quantiles) == 0 {
+	_, labels := result.SplitMetricName(measured.Name)
+	if measured.Kind != result.Distribution || labels != "" || len(measured.Quantiles) == 0 {
 		return PooledDistribution{}, false
 	}
 	out := PooledDistribution{Metric: measured.Name, Unit: measured.Unit}

@@ -75,7 +75,8 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		t.Fatalf("pooled: %+v", p.Distributions)
 	}
 	pooled := &p.Distributions[0]
-	if last := len(pooled.QuantileLevels) - 1; pooled.QuantileLevels[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 || pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
+	last := len(pooled.QuantileLevels) - 1
+	if pooled.QuantileLevels[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 || pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
 		t.Errorf("pooled: %+v", pooled)
 	}
 	about := p.About()

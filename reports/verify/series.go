@@ -157,7 +157,8 @@ func newSeriesRow(in *ScenarioInput, name string) *metricRowState {
 	r := newMetricRowState(metric, name, column, in, func(set *result.Set) []float64 {
 		values := slices.Clone(statisticValuesPerRun(set, name, column))
 		for i, v := range values {
-			if isObserved = isObserved || !math.IsNaN(v); math.IsNaN(v) { // Without this, an event that only one side has, such as a rebalance, would be no miss.
+			isObserved = isObserved || !math.IsNaN(v)
+			if math.IsNaN(v) { // Without this, an event that only one side has, such as a rebalance, would be no miss.
 				values[i] = 0
 			}
 		}

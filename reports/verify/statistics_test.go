@@ -42,7 +42,8 @@ func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 					t.Fatalf("%d replications promise %v, want %v", n, r.GuaranteedCoverage, want)
 				}
 			}
-			if got := float64(covered) / float64(trials); !(math.Abs(got-want) <= 4*math.Sqrt(want*(1-want)/float64(trials))) {
+			got := float64(covered) / float64(trials)
+			if !(math.Abs(got-want) <= 4*math.Sqrt(want*(1-want)/float64(trials))) {
 				t.Errorf("%s, %d replications: %.4f covered, want %.4f", name, n, got, want)
 			}
 		}

@@ -217,7 +217,8 @@ func (s *ScenarioResult) addWarnings(set *result.Set, isOneOfSeveral bool) {
 		if isOneOfSeveral {
 			text = w.TextWithoutRunCount()
 		}
-		if text = string(set.Origin) + ": " + text; slices.Contains(s.Warnings, text) {
+		text = string(set.Origin) + ": " + text
+		if slices.Contains(s.Warnings, text) {
 			continue
 		}
 		if w.Kind == diag.MeasurementDisturbed {

@@ -210,12 +210,14 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 	messages.Check(t, "1 of 20 fails", strings.Join(v.Explanation, "\n"))
 	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
 	for _, covered := range []float64{0.95, 0.8} {
-		if v = c.verifyWithMinCoverage(t, 1, covered); v.ExitCode() != 99 {
+		v = c.verifyWithMinCoverage(t, 1, covered)
+		if v.ExitCode() != 99 {
 			t.Errorf("a wrong model at %g: exit code %d, want 99", covered, v.ExitCode())
 		}
 	}
 	c = syntheticVerification{scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)}
-	if v = c.verifyWithMinCoverage(t, 1, 0.95); v.ExitCode() != 98 {
+	v = c.verifyWithMinCoverage(t, 1, 0.95)
+	if v.ExitCode() != 98 {
 		t.Errorf("a single repetition: exit code %d, want 98", v.ExitCode())
 	}
 }

@@ -65,7 +65,8 @@ func (c *clutchScaler) Evaluate(state *GroupState) Decision {
 	now, n := c.nextDueAt, state.RequestedMembers
 	c.nextDueAt += c.interval
 	reading := clutchReading{cpuPercent: 100 * state.CPUUtilization}
-	if backlog := c.backlogEstimator.update(now, state); state.ProcessedRecordsPerSecond > 0 {
+	backlog := c.backlogEstimator.update(now, state)
+	if state.ProcessedRecordsPerSecond > 0 {
 		reading.backlogInMemberSeconds = backlog * float64(state.ReadyMembers) / state.ProcessedRecordsPerSecond
 	}
 	observed, ok := c.delayedReadings.pushAndReadDelayed(now, reading)

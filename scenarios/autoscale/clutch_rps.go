@@ -144,7 +144,8 @@ func (h *histogram) add(v float64) {
 func (h *histogram) quantile(q float64) float64 {
 	remaining := int32(math.Ceil(q * float64(h.totalCount)))
 	for i, n := range h.counts {
-		if remaining -= n; remaining <= 0 && n > 0 {
+		remaining -= n
+		if remaining <= 0 && n > 0 {
 			return math.Exp((float64(i) + 0.5) * math.Log1p(0.005))
 		}
 	}

@@ -27,7 +27,8 @@ func TestFlinkDesiredMembersWithBacklog(t *testing.T) {
 		"never fewer while a backlog waits":                {40, 64, 400_000, 50_000, 20e6, 40},
 		"no more than partitions":                          {8, 12, 100_000, 900_000, 0, 12},
 	} {
-		if got, _ := newFlinkScaler(defaultFlinkConfig(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions); got != c.want {
+		got, _ := newFlinkScaler(defaultFlinkConfig(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions)
+		if got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
@@ -91,7 +92,8 @@ func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 		s := New(&Config{Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
 			"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
 		}}, 0)
-		if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200); after != c.evaluations || d.Members != c.want {
+		after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200)
+		if after != c.evaluations || d.Members != c.want {
 			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.utilization, d.Members, after, c.want, c.evaluations)
 		}
 	}

@@ -119,7 +119,8 @@ func largestSizeProposal(metrics []hpaMetric, now time.Duration, state *GroupSta
 		}
 		p := sizeProposal{metricIndex: i, metricValue: value}
 		p.desiredMembers, p.withinTolerance = m.desiredMembers(value, state.RequestedMembers, min(state.ReadyMembers, state.RequestedMembers), h)
-		if p.proposedMembers = p.desiredMembers; p.withinTolerance {
+		p.proposedMembers = p.desiredMembers
+		if p.withinTolerance {
 			p.proposedMembers = state.RequestedMembers
 		}
 		if !found || p.proposedMembers > best.proposedMembers {

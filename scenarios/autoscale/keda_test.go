@@ -159,7 +159,8 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 func firstResize(s Scaler, n int, until time.Duration, offsetsAt func(time.Duration) []PartitionOffsets) (time.Duration, int) {
 	for s.NextEvaluationAt() <= until {
 		now := s.NextEvaluationAt()
-		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(now)}); d.Members != n {
+		d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(now)})
+		if d.Members != n {
 			return now, d.Members
 		}
 	}
@@ -210,7 +211,8 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 		"an idle group with a least number wakes to that": {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 0, constantOffsets(markers), 0, 5},
 		"and sleeps again, whatever the least number":     {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 5, lagUntil(0, markers), 330 * time.Second, 0},
 	} {
-		if when, n := firstResize(newTestKeda(1000, c.options...), c.from, time.Hour, c.offsetsAt); when != c.at || n != c.want {
+		when, n := firstResize(newTestKeda(1000, c.options...), c.from, time.Hour, c.offsetsAt)
+		if when != c.at || n != c.want {
 			t.Errorf("%s: %d members at %v, want %d at %v", name, n, when, c.want, c.at)
 		}
 	}
@@ -226,7 +228,8 @@ func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 		for s.NextEvaluationAt() < 10*time.Minute {
 			committed := int64((s.NextEvaluationAt()-offset+time.Minute)/time.Minute) * 1000
 			d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Partitions: []PartitionOffsets{{LogEnd: committed + 50_000, Committed: committed}}})
-			if reads++; d.MetricValue > 0 {
+			reads++
+			if d.MetricValue > 0 {
 				readsWithLag++
 			}
 		}

@@ -55,7 +55,8 @@ func (c *Config) kind() Kind {
 // TargetKeyAndValue returns the name and the value of the configuration key that holds the
 // autoscaler's per-member target. The value is 0 if the autoscaler has no target.
 func (c *Config) TargetKeyAndValue() (key string, value float64) {
-	if key = c.kind().TargetConfigKey; key == "target" {
+	key = c.kind().TargetConfigKey
+	if key == "target" {
 		return key, c.Target
 	}
 	return key, c.Parameters[key]

@@ -89,7 +89,8 @@ func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 	for range 13 {
 		s.Evaluate(&GroupState{RequestedMembers: 12, ReadyMembers: 10, ProcessedRecordsPerSecond: 11_500})
 	}
-	if d := s.Evaluate(&GroupState{RequestedMembers: 12, ReadyMembers: 10, ProcessedRecordsPerSecond: 11_500}); d.Members != 12 || d.LimitedBy != WaitingForDataOrMembers {
+	d := s.Evaluate(&GroupState{RequestedMembers: 12, ReadyMembers: 10, ProcessedRecordsPerSecond: 11_500})
+	if d.Members != 12 || d.LimitedBy != WaitingForDataOrMembers {
 		t.Errorf("%+v, want to wait for the two that have been asked for", d)
 	}
 }
@@ -101,7 +102,8 @@ func TestTargetTrackingOnTotalLagNeverConverges(t *testing.T) {
 	s, n := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: defaultTargetTrackingParameters()}, 0), 4
 	var groupSizes []int
 	for s.NextEvaluationAt() < 20*time.Minute {
-		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)}); d.Members != n {
+		d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)})
+		if d.Members != n {
 			n = d.Members
 			groupSizes = append(groupSizes, n)
 		}
@@ -277,7 +279,8 @@ func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 			n, groupSizes[now] = d.Members, d.Members
 		}
 	}
-	if want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}; !maps.Equal(groupSizes, want) {
+	want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}
+	if !maps.Equal(groupSizes, want) {
 		t.Errorf("%v, want %v", groupSizes, want)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // RedactedPlaceholder is the placeholder for a secret. Secrets in a scenario, its imported files or its
@@ -42,7 +42,8 @@ func RedactLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		for _, at := range name.FindAllStringIndex(line, -1) {
-			if value := strings.Trim(line[at[1]:], "\r\" "); value != "" && !strings.HasPrefix(value, RedactedPlaceholder) {
+			value := strings.Trim(line[at[1]:], "\r\" ")
+			if value != "" && !strings.HasPrefix(value, RedactedPlaceholder) {
 				lines[i] = line[:at[1]] + RedactedPlaceholder
 				break
 			}

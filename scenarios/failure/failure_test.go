@@ -36,7 +36,8 @@ faults: `
 			`{at: 1.5 h, kind: machine_loss, target: leader of t-0, duration: 60 s`: TwoReplicasDown(scenario.MachineLoss, "t", p),
 	} {
 		got := List(faults...)
-		if want = "[{at: 1.5 h, kind: " + want + "}]"; got != want {
+		want = "[{at: 1.5 h, kind: " + want + "}]"
+		if got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 		if _, problems := parse.Scenario("s", []byte(setup+got), parse.Options{}); len(problems) > 0 {

@@ -70,7 +70,8 @@ func (g *UnusedSettingGroup) SettingsForScope(scope SettingScope) iter.Seq[Unuse
 			for text := range strings.FieldsSeq(list) {
 				var e UnusedSetting
 				text, e.AssumedValues, _ = strings.Cut(text, "=")
-				if e.Name, e.ValueType, _ = strings.Cut(text, ":"); !yield(e) {
+				e.Name, e.ValueType, _ = strings.Cut(text, ":")
+				if !yield(e) {
 					return
 				}
 			}
@@ -83,7 +84,8 @@ func (g *UnusedSettingGroup) SettingsForScope(scope SettingScope) iter.Seq[Unuse
 func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name string) (*UnusedSettingGroup, UnusedSetting) {
 	for i := range groups {
 		for e := range groups[i].SettingsForScope(scope) {
-			if prefix, isFamily := strings.CutSuffix(e.Name, "*"); e.Name == name || isFamily && strings.HasPrefix(name, prefix) {
+			prefix, isFamily := strings.CutSuffix(e.Name, "*")
+			if e.Name == name || isFamily && strings.HasPrefix(name, prefix) {
 				return &groups[i], e
 			}
 		}
@@ -128,7 +130,8 @@ func unmetNumberRequirement(kind, bounds, value string) string {
 	v, err := strconv.ParseFloat(value, 64)
 	if bits := map[string]int{"short": 16, "int": 32, "long": 64}[kind]; bits > 0 {
 		want = "a whole number"
-		if _, int64Err := strconv.ParseInt(value, 10, 64); int64Err == nil && bits < 64 && math.Abs(v) >= math.Ldexp(1, bits-1) {
+		_, int64Err := strconv.ParseInt(value, 10, 64)
+		if int64Err == nil && bits < 64 && math.Abs(v) >= math.Ldexp(1, bits-1) {
 			highText = cmp.Or(highText, strconv.Itoa(1<<(bits-1)-1))
 		}
 		_, err = strconv.ParseInt(value, 10, bits)
@@ -172,7 +175,8 @@ func (e UnusedSetting) MatchesAssumedValue(value string) bool {
 func splitListValue(value string) []string {
 	var items []string
 	for item := range strings.SplitSeq(strings.Trim(value, "[]"), ",") {
-		if item = strings.TrimSpace(item); item != "" {
+		item = strings.TrimSpace(item)
+		if item != "" {
 			items = append(items, item)
 		}
 	}
@@ -222,7 +226,8 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 	group, e := findUnusedSetting(HarmlessSettingGroups(), s, name)
 	if group == nil {
 		c.Status = NotModelled
-		if group, e = findUnusedSetting(UnmodelledSettingGroups(), s, name); group == nil {
+		group, e = findUnusedSetting(UnmodelledSettingGroups(), s, name)
+		if group == nil {
 			return c, false
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -165,7 +165,8 @@ func (c *ClientCatalog) IsOption(name string) bool {
 
 // Has reports whether the library accepts a name as written, whether or not the setting is modelled.
 func (c *ClientCatalog) Has(name string) bool {
-	if name, _ = c.Canonical(name, ""); c.IsModelled(name) {
+	name, _ = c.Canonical(name, "")
+	if c.IsModelled(name) {
 		return true
 	}
 	_, known := c.ClassifyUnused(name, "")
@@ -195,7 +196,8 @@ func (c *ClientCatalog) ownNames() (names []string) {
 }
 
 func (c *ClientCatalog) lifetime(name string) settingLifetime {
-	if i := slices.IndexFunc(c.dialect.lifetimes, func(l settingLifetime) bool { return l.kafkaName == name }); i >= 0 {
+	i := slices.IndexFunc(c.dialect.lifetimes, func(l settingLifetime) bool { return l.kafkaName == name })
+	if i >= 0 {
 		return c.dialect.lifetimes[i]
 	}
 	return settingLifetime{}

@@ -52,7 +52,8 @@ func WithKafka3Defaults(settings, unused []Setting, source string) []Setting {
 		defaults = append(defaults, Setting{Name: copierPoolSetting, Value: pool.Value})
 	}
 	for _, d := range defaults {
-		if d.DefaultSource = source; !HasSetting(settings, d.Name) {
+		d.DefaultSource = source
+		if !HasSetting(settings, d.Name) {
 			settings = append(slices.Clip(settings), d)
 		}
 	}

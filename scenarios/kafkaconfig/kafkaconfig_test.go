@@ -414,7 +414,8 @@ func TestDecodeConsumerConfig(t *testing.T) {
 		c.RetryBackoff != 100*time.Millisecond || c.RetryBackoffMax != 5*time.Second || c.RebalanceTimeout != time.Minute {
 		t.Errorf("franz-go: %+v", c)
 	}
-	if got := DefaultConsumerConfig(Java, ConsumerProtocol); got.HeartbeatInterval != 5*time.Second || got.SessionTimeout != 45*time.Second {
+	got := DefaultConsumerConfig(Java, ConsumerProtocol)
+	if got.HeartbeatInterval != 5*time.Second || got.SessionTimeout != 45*time.Second {
 		t.Errorf("consumer protocol: %+v", got)
 	}
 }

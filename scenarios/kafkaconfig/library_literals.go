@@ -107,7 +107,8 @@ func assignorList(own map[string]string) valueSyntax {
 	return valueSyntax{toKafka: toAssignorProtocolNames, toOwn: func(text string) string {
 		names := strings.Split(toAssignorProtocolNames(text), ",")
 		for i, name := range names {
-			if names[i] = own[name]; names[i] == "" {
+			names[i] = own[name]
+			if names[i] == "" {
 				return text
 			}
 		}

@@ -100,7 +100,8 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
 					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin"},
 					func(i int) {
-						if c.Library.KeyHash, c.Library.IgnoresKeys = KeyHash(i), KeyHash(i) == NoKeyHash; c.Library.IgnoresKeys {
+						c.Library.KeyHash, c.Library.IgnoresKeys = KeyHash(i), KeyHash(i) == NoKeyHash
+						if c.Library.IgnoresKeys {
 							c.Library.KeyHash = FNV1a // Scenario hashes include this value.
 						}
 					})},
@@ -148,7 +149,8 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 			c.Linger, c.Library.BatchRecords, c.MaxRequestSize = 0, 1, 100*unit.MiB
 			c.DeliveryTimeout, c.MaxBlock, c.RequestOverhead = quantity.Forever, quantity.Forever, c.Library.ResponseTimeout-c.RequestTimeout
 			// Kafka.producer always passes a retry option, so the unlimited default of an idempotent producer never applies.
-			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
+			c.Idempotence = c.Idempotence || c.Transactional
+			if c.Idempotence {
 				c.MaxInFlight = 1 // acquireBrokerLock in eosManager
 			}
 		},
@@ -227,7 +229,8 @@ func aiokafkaProducer() *libraryTable[ProducerConfig] {
 			c.ConnectTimeout = c.RequestTimeout
 			c.setSharedLibraryFields()
 			c.MaxInFlight, c.RetryBackoffMax, c.MaxBlock, c.DeliveryTimeout = 1, c.RetryBackoff, c.RequestTimeout, c.RequestTimeout
-			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
+			c.Idempotence = c.Idempotence || c.Transactional
+			if c.Idempotence {
 				setUnlessExplicit(settings, "acks", &c.Acks, AcksAll)
 			}
 		},

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -66,7 +66,8 @@ func (s valueSyntax) validValues() string {
 	for pair := range slices.Chunk(s.pairs, 2) {
 		names = append(names, pair[0])
 	}
-	if names = slices.Compact(names); len(names) > 1 { // A single name only adds to Kafka's values.
+	names = slices.Compact(names)
+	if len(names) > 1 { // A single name only adds to Kafka's values.
 		return format.Alternatives(names)
 	}
 	return s.description

@@ -21,7 +21,8 @@ const minSocketBuffer = SocketBuffer(2 * unit.KiB)
 // bindSocketBuffer binds the size of a socket buffer. The lowest value of r selects autotuning.
 func bindSocketBuffer(r IntRange, field *SocketBuffer) Binding {
 	b := bindIntFunc(r, func(v int64) {
-		if *field = AutotunedBuffer; v > r.Min {
+		*field = AutotunedBuffer
+		if v > r.Min {
 			*field = max(SocketBuffer(v), minSocketBuffer)
 		}
 	})

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -55,7 +55,8 @@ func (s SettingScope) modelledNames(rules []SettingRule) []string {
 func completeSettingName(name string, known []string) (best []string) {
 	words := splitSettingName(name)
 	hasTimeUnit := slices.ContainsFunc(words, isTimeUnitWord)
-	if words = slices.DeleteFunc(words, isTimeUnitWord); len(words) == 0 {
+	words = slices.DeleteFunc(words, isTimeUnitWord)
+	if len(words) == 0 {
 		return nil
 	}
 	lowest := 0

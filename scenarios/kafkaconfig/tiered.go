@@ -86,7 +86,8 @@ func brokerTieredSettingRules(c *BrokerTieredConfig) []SettingRule {
 // negative.
 func bindLocalLimit[T ~int64](field *T, unit T) Binding {
 	b := bindIntFunc(longRangeAtLeast(-2), func(v int64) {
-		if *field = T(ScaleDuration(v, time.Duration(unit))); v == -1 {
+		*field = T(ScaleDuration(v, time.Duration(unit)))
+		if v == -1 {
 			*field = math.MaxInt64
 		}
 	})

@@ -139,7 +139,8 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 		if slices.Contains(replicas, b) {
 			continue
 		}
-		if n := p.replicasInSameRack(replicas, i, b); n < fewestInRack || n == fewestInRack && p.hasMoreReplicas(best, b) {
+		n := p.replicasInSameRack(replicas, i, b)
+		if n < fewestInRack || n == fewestInRack && p.hasMoreReplicas(best, b) {
 			best, fewestInRack = b, n
 		}
 	}

@@ -57,7 +57,8 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 		// The greedy algorithm may leave a broker one replica or two leaders away from an even
 		// distribution.
 		for _, b := range c.request.TargetBrokers {
-			if n := len(c.request.TargetBrokers); replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 || leaderCounts[b] > 36/n+2 {
+			n := len(c.request.TargetBrokers)
+			if replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 || leaderCounts[b] > 36/n+2 {
 				t.Errorf("%s: brokers have %v and lead %v", name, replicaCounts[1:], leaderCounts[1:])
 				break
 			}

@@ -231,7 +231,8 @@ func (o *Operator) countUnavailableBrokers(now time.Duration, s *ClusterState) (
 			o.lastServingAtByBroker[i] = now
 			continue
 		}
-		if count++; longestDown == 0 || o.lastServingAtByBroker[i] < o.lastServingAtByBroker[longestDown-1] {
+		count++
+		if longestDown == 0 || o.lastServingAtByBroker[i] < o.lastServingAtByBroker[longestDown-1] {
 			longestDown = i + 1
 		}
 	}

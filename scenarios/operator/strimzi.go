@@ -86,7 +86,8 @@ func (r *kafkaRoller) nextBrokerToStop(now time.Duration, s *ClusterState, broke
 		if state == Removed || !needsRestart {
 			continue
 		}
-		if r.lastBlockingReason = r.blockingReason(s, p); r.lastBlockingReason == "" {
+		r.lastBlockingReason = r.blockingReason(s, p)
+		if r.lastBlockingReason == "" {
 			return p.brokerID, ""
 		}
 		r.scheduleRetry(now, p)
@@ -136,7 +137,8 @@ func (r *kafkaRoller) blockingReason(s *ClusterState, p queuedPod) string {
 // backoff. After the last attempt, the pod must wait for the next periodic reconciliation. If that
 // pod is a controller, all broker-only pods must wait for that reconciliation too.
 func (r *kafkaRoller) scheduleRetry(now time.Duration, p queuedPod) {
-	if p.failedRestartAttempts++; p.failedRestartAttempts == maxRestartAttempts {
+	p.failedRestartAttempts++
+	if p.failedRestartAttempts == maxRestartAttempts {
 		if p.isController {
 			r.deferredBrokerPods = nil
 		}

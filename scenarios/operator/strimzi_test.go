@@ -44,7 +44,8 @@ func (c fakeStrimziCluster) runRollingRestart() (steps []string) {
 	for now := time.Duration(0); now < 20*time.Minute; now += PollInterval {
 		s := &ClusterState{BrokerStates: make([]BrokerState, 4), RestartBlockedPerBroker: make([]bool, 4), ControllerVoterIDs: c.controllerVoterIDs, ActiveControllerID: c.activeControllerID, UnderReplicatedPartitions: 1}
 		for b := range s.BrokerStates {
-			if s.RestartBlockedPerBroker[b] = now < c.restartBlockedUntilByBroker[b]; now < c.downUntilByBroker[b] {
+			s.RestartBlockedPerBroker[b] = now < c.restartBlockedUntilByBroker[b]
+			if now < c.downUntilByBroker[b] {
 				s.BrokerStates[b] = Down
 			}
 		}

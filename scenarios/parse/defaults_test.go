@@ -115,11 +115,13 @@ func documentedDefaults(text string) map[string]string {
 			}
 		}
 		for _, key := range current.propertyNames() {
-			if name := strings.ToLower(strings.ReplaceAll(key, "_", "")); strings.HasPrefix(name, "scaleup") || strings.HasPrefix(name, "scaledown") {
+			name := strings.ToLower(strings.ReplaceAll(key, "_", ""))
+			if strings.HasPrefix(name, "scaleup") || strings.HasPrefix(name, "scaledown") {
 				continue // See above.
 			}
 			doc := current.property(key).Description
-			if _, value, found := strings.Cut(doc, " (default: "); found && n.Use(key) == nil && key != "from" && all[path+key] == "" {
+			_, value, found := strings.Cut(doc, " (default: ")
+			if found && n.Use(key) == nil && key != "from" && all[path+key] == "" {
 				all[path+key] = strings.TrimSuffix(value, ")")
 			}
 		}

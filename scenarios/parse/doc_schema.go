@@ -60,7 +60,8 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 			out.Required = append(out.Required, f.key)
 		}
 	}
-	if out.essentialKeys = out.Required; len(out.Required) == 0 && len(s.fields) > 0 {
+	out.essentialKeys = out.Required
+	if len(out.Required) == 0 && len(s.fields) > 0 {
 		out.essentialKeys = []string{s.fields[0].key}
 	}
 	for _, alias := range keyAliases() {

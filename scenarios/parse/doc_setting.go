@@ -23,7 +23,8 @@ func describeSetting(tables, name string) (string, error) {
 	}
 	var heading, introduction string
 	for block := range strings.SplitSeq(tables, "\n\n") {
-		switch block = strings.TrimSpace(block); {
+		block = strings.TrimSpace(block)
+		switch {
 		case strings.HasPrefix(block, "#"):
 			heading = block
 			continue

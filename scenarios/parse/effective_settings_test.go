@@ -15,7 +15,8 @@ import (
 // not listed.
 func effectiveSetting(s *scenario.Spec, path, name string) scenario.EffectiveSetting {
 	for _, owner := range s.EffectiveSettings() {
-		if i := slices.IndexFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == name }); i >= 0 && slices.Contains(owner.ComponentPaths, path) {
+		i := slices.IndexFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == name })
+		if i >= 0 && slices.Contains(owner.ComponentPaths, path) {
 			return owner.Settings[i]
 		}
 	}
@@ -92,7 +93,8 @@ spec:
 			messages.Check(t, name, got.StatusReason)
 			got.StatusReason = ""
 		}
-		if c.want.OwnName, c.want.OwnValue = c.want.Name, c.want.Value; got != c.want {
+		c.want.OwnName, c.want.OwnValue = c.want.Name, c.want.Value
+		if got != c.want {
 			t.Errorf("%s of %s: %+v, want %+v", name, c.path, got, c.want)
 		}
 	}
@@ -120,7 +122,8 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // Also skip reconnect.backoff.ms, because setting it changes reconnect.backoff.max.ms.
 				continue
 			}
-			if checked++; spec.SHA256 != before.SHA256 {
+			checked++
+			if spec.SHA256 != before.SHA256 {
 				t.Errorf("%s=%s is another scenario", path, e.Value)
 			}
 		}

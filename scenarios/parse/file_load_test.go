@@ -39,7 +39,8 @@ func TestByteRatesEqualRecordRates(t *testing.T) {
 			}
 		})
 	}
-	if got := mustParse(t, smallScenario, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak; got != 1000 {
+	got := mustParse(t, smallScenario, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak
+	if got != 1000 {
 		t.Errorf("the size that --set gives is not the one that counts: %v/s", got)
 	}
 }

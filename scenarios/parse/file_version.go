@@ -25,7 +25,8 @@ func parseVersion(text string) (scenario.Version, error) {
 	n, err := strconv.Atoi(found[2])
 	var names []string
 	for _, v := range scenario.Versions() {
-		if names = append(names, v.String()); v.String() == major+"."+strconv.Itoa(n) {
+		names = append(names, v.String())
+		if v.String() == major+"."+strconv.Itoa(n) {
 			return v, nil
 		}
 	}

@@ -61,7 +61,8 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("Parse accepts what the schema refuses: %v", err)
 		}
 		if spec.Text != string(source) { // If secrets were redacted, check that the redacted text still gives the same hash.
-			if reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
+			reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{})
+			if len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is shown means something else: %v\n%s", problems, spec.Text)
 			}
 		}
@@ -119,7 +120,8 @@ func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 	t.Helper()
 	for _, p := range s.Producers {
 		cluster := s.Topics[p.Topic].Cluster
-		if w := p.TopicIndexes(); w[0] != p.Topic || !slices.IsSorted(w) || slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != cluster }) {
+		w := p.TopicIndexes()
+		if w[0] != p.Topic || !slices.IsSorted(w) || slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != cluster }) {
 			t.Errorf("producer %s writes to %v", p.Name, w)
 		}
 		if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {

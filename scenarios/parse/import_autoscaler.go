@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/keda"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/internal/formats/keda"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // An autoscaler can be imported from an existing manifest with the from: key. The manifest is
@@ -109,7 +109,8 @@ func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 	m := &manifestImport{scenarioNode: n}
 	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.manifestPath.val, from.Position, source, target) }
 	before := len(r.problems)
-	if found := r.findAutoscalerManifest(f.manifestPath.val, from.Position, source, r.groupWithAutoscaler(n)); found != nil {
+	found := r.findAutoscalerManifest(f.manifestPath.val, from.Position, source, r.groupWithAutoscaler(n))
+	if found != nil {
 		r.translateAutoscaler(m, found)
 		r.emitMetricKeys(m)
 	}

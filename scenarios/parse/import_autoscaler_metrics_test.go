@@ -72,7 +72,8 @@ func TestImportsHPAMetrics(t *testing.T) {
 		{`{type: Pods, pods: {metric: {name: orders_lag_average}, target: {averageValue: 20k}}}`, lag, []bool{asCaveat}},
 		{`{type: Pods, pods: {metric: {name: orders_lag_ms}, target: {averageValue: 20k}}}`, "{kind: hpa, metric: lag_time, target: 20 s, max: 4}", []bool{asCaveat}},
 	} {
-		if warnings := checkImportedAutoscaler(t, hpaManifest(c.metric), "", c.equivalent, c.warnings...); len(warnings) > 0 {
+		warnings := checkImportedAutoscaler(t, hpaManifest(c.metric), "", c.equivalent, c.warnings...)
+		if len(warnings) > 0 {
 			checkProblems(t, messages, c.metric, warnings)
 		}
 	}
@@ -100,7 +101,8 @@ func TestImportsHPACPUTargets(t *testing.T) {
 	checkImportedAutoscaler(t, hpaManifest(both)+pods, "", "{kind: hpa, metric: lag, target: 5000, also: [{metric: cpu, target: 70 %}], requests: 250m, limits: 500m, max: 4}")
 	checkImportedAutoscaler(t, hpaManifest(`{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 350m}}}`)+pods, "", "{kind: hpa, metric: cpu, target: 140 %, requests: 250m, limits: 500m, max: 4}")
 	checkImportedAutoscaler(t, hpaManifest("")+pods, "", "{kind: hpa, metric: cpu, target: 80 %, requests: 250m, limits: 500m, max: 4}")
-	if busyUtilization := mustParseAutoscaler(t, "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}").Parameters["busy_shows"]; busyUtilization != 2 {
+	busyUtilization := mustParseAutoscaler(t, "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}").Parameters["busy_shows"]
+	if busyUtilization != 2 {
 		t.Errorf("a member that works all the time shows %v of what it requests, want 2", busyUtilization)
 	}
 }

@@ -46,7 +46,8 @@ func TestImportsRealisticAutoscalerManifests(t *testing.T) {
 			t.Errorf("%s: %v", file, problems)
 			continue
 		}
-		if got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, c.equivalent); !reflect.DeepEqual(got, want) {
+		got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, c.equivalent)
+		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", file, got, want)
 		}
 		// Parsing again from the copy of the manifest stored in the Spec must give the same
@@ -99,7 +100,8 @@ func TestAutoscalerFileIsUnsupportedWithoutReadFile(t *testing.T) {
 	checkProblems(t, messages, "from: x.yaml", s.Unsupported)
 	validate := newSchemaValidator(t)
 	for autoscaler, want := range map[string]bool{"{from: x.yaml}": true, "{kind: keda, lagThreshold: 5}": true, "{max: 5}": false} {
-		if err := validate([]byte(strings.Replace(smallScenario, "members: 2,", "autoscaler: "+autoscaler+",", 1))); (err == nil) != want {
+		err := validate([]byte(strings.Replace(smallScenario, "members: 2,", "autoscaler: "+autoscaler+",", 1)))
+		if (err == nil) != want {
 			t.Errorf("%s: the schema says %v", autoscaler, err)
 		}
 	}
@@ -151,7 +153,8 @@ spec:
 			t.Fatalf("%s: %v", keys, problems)
 		}
 		equivalent := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: hpa, metric: cpu, target: 80 %, max: 4, behavior: {scaleDown: {stabilizationWindowSeconds: 600}, scaleUp: "+want+"}}")
-		if a, b := got.Groups[0].Autoscaler.Behavior, equivalent.Groups[0].Autoscaler.Behavior; !reflect.DeepEqual(a, b) {
+		a, b := got.Groups[0].Autoscaler.Behavior, equivalent.Groups[0].Autoscaler.Behavior
+		if !reflect.DeepEqual(a, b) {
 			t.Errorf("%s gives %+v, want %+v", keys, a, b)
 		}
 	}

@@ -33,7 +33,8 @@ func dropVersionOfReplacedLibrary(owner, library *node) {
 		return
 	}
 	// An override of the version belongs to the new library, unless an earlier override selected another.
-	if previous := valueWhenSet(library, version); !previous.HasText(library.Text) && (version.Line > 0 || previous != nil && previous.Line < 0) {
+	previous := valueWhenSet(library, version)
+	if !previous.HasText(library.Text) && (version.Line > 0 || previous != nil && previous.Line < 0) {
 		owner.Delete("client_version")
 	}
 }
@@ -171,7 +172,8 @@ func (s *clientSwitch) addCarried(e mapEntry, isRenamed bool) {
 // index plus 1, so that a problem identifies it. The line of any other setting is 0.
 func (s *clientSwitch) numberedSettings() (all []scenario.Setting) {
 	for _, e := range flattenSettings(s.target, s.fixed) {
-		if name, value := s.target.Canonical(e.Key, e.Value.Text); !kafkaconfig.HasSetting(all, name) && !s.target.SelectsDefault(e.Key, e.Value.Text) {
+		name, value := s.target.Canonical(e.Key, e.Value.Text)
+		if !kafkaconfig.HasSetting(all, name) && !s.target.SelectsDefault(e.Key, e.Value.Text) {
 			all = append(all, scenario.Setting{Name: name, Value: value})
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // An ApplicationClient is a producer or consumer group that an application's properties configure.
@@ -67,7 +67,8 @@ func ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application
 		c, isConfigured := f.client(channel)
 		c.ShareGroup, c.EarlyCommit = f.findShareGroupEvidence(&c), f.findEarlyCommit(channel)
 		c.addLibraryDefaults(scope)
-		if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
+		p, found := findAcksOfUnknownProfile(skipped)
+		if found && profile == "" && scope == kafkaconfig.ProducerScope {
 			c.doubt("acks", p.Location, "the profile "+p.Profile+" sets acks; select the profile with --profile")
 			isConfigured = true
 		}
@@ -99,7 +100,8 @@ func (c *ApplicationClient) addLibraryDefaults(scope kafkaconfig.SettingScope) {
 	if c.Library.Library == 0 && c.Framework != "" { // A framework uses the Java client, whose newest version is assumed.
 		return
 	}
-	if doubt := c.Library.acksDoubt(); doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
+	doubt := c.Library.acksDoubt()
+	if doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
 		c.Settings = append(c.Settings, ClientSetting{configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()}, true, doubt})
 	}
 }
@@ -175,7 +177,8 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 		f.expand(&h.property)
 		h.value = f.filter.toKafkaValue(h)
 		isOwn := h.line > 0 && h.kafkaName != membersKey && (h.scope == f.owner.scope && h.precedence >= 0 || f.owner.scope.IsExclusiveSetting(h.kafkaName))
-		if exists = exists || isOwn; isOwn && c.Line == 0 {
+		exists = exists || isOwn
+		if isOwn && c.Line == 0 {
 			c.Location = h.exported("").Location
 		}
 		if !f.noteMissingUnit(&c, written, h.kafkaName) {
@@ -303,7 +306,8 @@ func (f *applicationFile) splitTopics(p property, name string) (topics []configf
 	list, _ := configfile.ExpandPlaceholders(p.value, lookupProperty(f.all))
 	valid := regex.Cached(`^[A-Za-z][\w.-]{0,200}$`)
 	for topic := range strings.SplitSeq(list, ",") {
-		if p.value = strings.TrimSpace(topic); valid.MatchString(p.value) && !isBoolean(p.value) && !diag.ContainsSecretSettingName(p.name) {
+		p.value = strings.TrimSpace(topic)
+		if valid.MatchString(p.value) && !isBoolean(p.value) && !diag.ContainsSecretSettingName(p.name) {
 			topics = append(topics, p.exported(name))
 		}
 	}

@@ -31,7 +31,8 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	}
 	controllers := cluster.Use("controllers")
 	roles, voters, servers := config.Use("process.roles"), config.Use("controller.quorum.voters"), config.Use("controller.quorum.bootstrap.servers")
-	if session := config.Use(kafkaconfig.ZooKeeperSessionSetting); session != nil && roles == nil && declaresKafka3(cluster) {
+	session := config.Use(kafkaconfig.ZooKeeperSessionSetting)
+	if session != nil && roles == nil && declaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
 		r.useZooKeeper(config, name, session.Position)
 	}

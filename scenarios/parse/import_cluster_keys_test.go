@@ -28,7 +28,8 @@ func TestControllerSettingsBecomeClusterKeys(t *testing.T) {
 		{"brokers: 4, controllers: [{}, {}], config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 2"},
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster("{"+c.cluster+"}"), map[string]string{"x": c.file})
-		if want := mustParse(t, scenarioWithCluster("{"+c.equivalent+"}")); len(problems) > 0 || len(s.Warnings) > 0 || s.SHA256 != want.SHA256 {
+		want := mustParse(t, scenarioWithCluster("{"+c.equivalent+"}"))
+		if len(problems) > 0 || len(s.Warnings) > 0 || s.SHA256 != want.SHA256 {
 			t.Errorf("%s with %q is not %s: %v %+v", c.cluster, c.file, c.equivalent, problems, s)
 		}
 	}
@@ -82,7 +83,8 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 			continue
 		}
 		checkWarning(t, messages, c.cluster+" "+c.file, caveatsOf(s), c.want)
-		if cluster := &s.Clusters[0]; cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && cluster.Version.IsBefore(scenario.V41) {
+		cluster := &s.Clusters[0]
+		if cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && cluster.Version.IsBefore(scenario.V41) {
 			t.Errorf("%q: %d controllers, a session of %v", c.file, cluster.Controllers, cluster.Config.SessionTimeout)
 		}
 	}
@@ -114,7 +116,8 @@ func TestScenarioKeysOverrideClusterManifest(t *testing.T) {
 		"voters: 1, controllers: 0": "brokers: 5, controllers: 0, voters: 1",
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster("{from: x, "+extraKeys+"}"), files)
-		if want := mustParse(t, scenarioWithCluster("{config: {security.inter.broker.protocol: SSL}, "+equivalent+"}")); len(problems) > 0 || s.SHA256 != want.SHA256 {
+		want := mustParse(t, scenarioWithCluster("{config: {security.inter.broker.protocol: SSL}, "+equivalent+"}"))
+		if len(problems) > 0 || s.SHA256 != want.SHA256 {
 			t.Errorf("%s is not %s: %v", extraKeys, equivalent, problems)
 		}
 	}

@@ -110,7 +110,8 @@ func (c *codeImporter) valuesOf(s *inventory.CodeSetting, name string) (values [
 			mayBeUnset = true
 			continue
 		}
-		if p.Name, p.Value = name, c.toKafkaValue(s.Name, name, p.Value); !ok || p.Value == "" {
+		p.Name, p.Value = name, c.toKafkaValue(s.Name, name, p.Value)
+		if !ok || p.Value == "" {
 			return nil, false
 		}
 		values = append(values, p)
@@ -144,7 +145,8 @@ func (c *codeImporter) toKafkaValue(ownName, name, value string) string {
 	default:
 		value = translateLibrdkafkaValue(name, convertToKafkaUnit(name, value))
 	}
-	if rule, hasRule := kafkaconfig.FindRule(c.catalog.Rules, name); hasRule && name != "partition.assignment.strategy" && rule.Set(value) != nil {
+	rule, hasRule := kafkaconfig.FindRule(c.catalog.Rules, name)
+	if hasRule && name != "partition.assignment.strategy" && rule.Set(value) != nil {
 		return ""
 	}
 	return value
@@ -171,7 +173,8 @@ func (c *codeImporter) commitsEarly() bool {
 		if name != autoCommitSetting && name != offsetStoreSetting {
 			continue
 		}
-		if values, isKnown := c.valuesOf(&c.code.Settings[i], name); isKnown && len(values) > 0 && values[0].Value == "false" {
+		values, isKnown := c.valuesOf(&c.code.Settings[i], name)
+		if isKnown && len(values) > 0 && values[0].Value == "false" {
 			return false
 		}
 	}
@@ -281,13 +284,15 @@ func (c *codeImporter) importTopicsAndGroup() {
 	const maxTopics = 20
 	for _, p := range c.code.Topics {
 		for _, name := range c.resolver.TopicNames([]configfile.Property{p}) {
-			if name.Name = explicitTopic; name.Location == p.Location && name.Value != p.Value {
+			name.Name = explicitTopic
+			if name.Location == p.Location && name.Value != p.Value {
 				name.Name = DefaultTopic
 			}
 			c.Topics = append(c.Topics, name)
 		}
 	}
-	if c.Topics = c.Topics[:min(len(c.Topics), maxTopics)]; len(c.Topics) == 0 && c.files != nil {
+	c.Topics = c.Topics[:min(len(c.Topics), maxTopics)]
+	if len(c.Topics) == 0 && c.files != nil {
 		c.Topics = c.files.Topics
 	}
 	if ids := c.resolver.TopicNames(c.code.ID); len(ids) == 1 && len(c.code.ID) == 1 { // A valid name of a topic is also one of a client.

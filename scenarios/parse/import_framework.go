@@ -169,7 +169,8 @@ func normalizePropertyName(name string) string {
 	if configfile.IsEnvVarName(name) {
 		return configfile.DottedName(name)
 	}
-	if list, number, ok := strings.Cut(strings.TrimSuffix(name, "]"), "["); ok && strings.Trim(number, "0123456789") == "" {
+	list, number, ok := strings.Cut(strings.TrimSuffix(name, "]"), "[")
+	if ok && strings.Trim(number, "0123456789") == "" {
 		return list // Drop a list index such as [0] from the name.
 	}
 	if !strings.ContainsAny(name, `[]"'`) {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // A settingsOwner is the broker, topic or client whose settings are being looked up in a file.
@@ -99,11 +99,13 @@ func classifyProperties(filter settingFilter, all []property, names settingNameI
 		switch {
 		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // Skip a broker container's variables when importing client settings.
 		case !ok || h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == "":
-			if s.customProperties = append(s.customProperties, p); filter.isClientSetting(setting) && (clue.NamesKafka(before) || isKafkaSpecific(setting)) {
+			s.customProperties = append(s.customProperties, p)
+			if filter.isClientSetting(setting) && (clue.NamesKafka(before) || isKafkaSpecific(setting)) {
 				s.kafkaLikeCustomCount++
 			}
 		case h.kafkaName != "" && !strings.HasPrefix(h.kafkaName, unknownNamePrefix):
-			if s.knownPropertyCount++; inScope {
+			s.knownPropertyCount++
+			if inScope {
 				s.knownProperties = append(s.knownProperties, h)
 			}
 		case inScope:
@@ -181,7 +183,8 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 func (c *settingsOwner) candidateChannels(matches []settingMatch, valueOf func(channel, kafkaName string) string) (all, configured []string) {
 	for _, h := range matches {
 		transport := strings.ToLower(valueOf(h.channelName, channelTransportMarker))
-		if _, scope := splitChannelName(h.channelName); h.channelName == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
+		_, scope := splitChannelName(h.channelName)
+		if h.channelName == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
 			continue
 		}
 		if !slices.Contains(all, h.channelName) {

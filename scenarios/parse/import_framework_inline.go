@@ -60,7 +60,8 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 func (r *parser) suggestFramework(config *node, e mapEntry) {
 	for _, value := range frameworkKeyValues() {
 		f := frameworkByName(value)
-		if h, ok := f.matchInlineName(e); ok && h.wildcardText == "" && h.kafkaName != noEffectMarker && !kafkaconfig.IsSameNameInAnotherStyle(e.Key, h.kafkaName) {
+		h, ok := f.matchInlineName(e)
+		if ok && h.wildcardText == "" && h.kafkaName != noEffectMarker && !kafkaconfig.IsSameNameInAnotherStyle(e.Key, h.kafkaName) {
 			r.errorf(e.Position, "%s is a setting of %s; add framework: %s next to config", e.Key, f.name, value)
 			config.Delete(e.Key)
 			return

@@ -64,7 +64,8 @@ func describeImport(t *testing.T, config string, files map[string]string) string
 	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, replication_factor: 3}]\n" + config
 	s, problems := parseWithFiles(source, files)
 	// A group needs members if its file does not determine them. If that does not help, keep the first problems.
-	if withMembers := strings.Replace(source, "processing:", "members: 2, processing:", 1); len(problems) > 0 {
+	withMembers := strings.Replace(source, "processing:", "members: 2, processing:", 1)
+	if len(problems) > 0 {
 		if retried, remaining := parseWithFiles(withMembers, files); len(remaining) < len(problems) {
 			source, s, problems = withMembers, retried, remaining
 		}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // Libraries such as Sarama are configured in code, so an application chooses the names in its settings
@@ -20,7 +20,8 @@ func ownNameIndex(c *kafkaconfig.ClientCatalog) settingNameIndex {
 	index := settingNameIndex{}
 	for _, setting := range c.ModelledNames() {
 		name := stripSeparators(kafkaconfig.ShortSettingName(c.OwnName(setting)))
-		if index[name] = setting; c.TakesGoDuration(setting) {
+		index[name] = setting
+		if c.TakesGoDuration(setting) {
 			index[name+"ms"] = setting
 		}
 	}

@@ -27,7 +27,8 @@ func (f *clientFramework) translateLibrdkafka(scope kafkaconfig.SettingScope, al
 		p := &all[i]
 		name := normalizePropertyName(p.name)
 		knownPrefix, setting := known.cutSettingSuffix(name)
-		if prefix, alias := aliases.cutSettingSuffix(name); alias != "" && !isBrokerEnvVar(*p) && (setting == "" || len(prefix) <= len(knownPrefix)) {
+		prefix, alias := aliases.cutSettingSuffix(name)
+		if alias != "" && !isBrokerEnvVar(*p) && (setting == "" || len(prefix) <= len(knownPrefix)) {
 			setting = javaNames[slices.IndexFunc(javaNames, func(pair [2]string) bool { return pair[0] == alias })][1]
 			p.name = strings.TrimSuffix(prefix, "topic.") + setting
 			if kibibytes, err := strconv.ParseInt(p.value, 10, 32); err == nil && strings.HasSuffix(alias, ".kbytes") {

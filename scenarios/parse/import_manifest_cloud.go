@@ -28,7 +28,8 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 	if len(found) == 0 || found[0].Use("kind") != nil {
 		return found
 	}
-	if modelled := slices.DeleteFunc(slices.Clone(found), usesUnmodelledMetric); len(modelled) == 1 && len(found) > 1 {
+	modelled := slices.DeleteFunc(slices.Clone(found), usesUnmodelledMetric)
+	if len(modelled) == 1 && len(found) > 1 {
 		r.caveats = append(r.caveats, positionedMessage{pos: found[0].Position, text: "another policy in the file is ignored because its metric is not modelled; Application Auto Scaling scales in only if all policies agree"})
 		found = modelled
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/internal/formats/keda"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 )
 
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
@@ -50,7 +50,8 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 // all triggers.
 func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node) {
 	first := slices.IndexFunc(all, keda.IsKafkaTrigger)
-	if m.hasKafkaTrigger = first >= 0; m.hasKafkaTrigger {
+	m.hasKafkaTrigger = first >= 0
+	if m.hasKafkaTrigger {
 		m.translateKafkaTrigger(all[first])
 	}
 	for i, t := range all {
@@ -63,7 +64,8 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 			r.caveats = append(r.caveats, positionedMessage{pos: t.Position, text: "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
 		case kind.Text == "cpu":
 			m.importPodResources(target)
-			if value := triggerMetadata(t, "value"); value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
+			value := triggerMetadata(t, "value")
+			if value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
 				r.addCPUCoresTarget(m, value)
 			} else if value != nil {
 				r.addCPUUtilizationTarget(m, value.Text, value.Position)
@@ -133,7 +135,8 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	if kind := t.Use("metricType"); kind != nil && kind.Text == "Value" {
 		valueType = targetValue
 	}
-	if r.addMonitoringMetric(m, s, &name, threshold, aggregation, valueType); len(m.metrics) == 0 {
+	r.addMonitoringMetric(m, s, &name, threshold, aggregation, valueType)
+	if len(m.metrics) == 0 {
 		return
 	}
 	if activation := triggerMetadata(t, keys.activation); activation != nil && !m.hasKafkaTrigger {

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 )
 
 // A cluster and its topics can be imported from Strimzi's Kafka, KafkaNodePool and KafkaTopic
@@ -139,7 +139,8 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		r.errorf(from.Position, "from: %s contains no %s%s", name, strings.Join(kinds, " or "), suffix)
 	}
 	for _, other := range others {
-		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
+		i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) })
+		if i >= 0 {
 			r.caveats = append(r.caveats, positionedMessage{pos: from.Position, text: fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
 		}
 	}

@@ -36,7 +36,8 @@ func TestNodePoolsGetStrimziNodeIDs(t *testing.T) {
 				}
 				got += fmt.Sprintf(" %s-%d", pod.Pool, pod.NodeID)
 			}
-			if files = spec.Files; got != "prod"+c.want {
+			files = spec.Files
+			if got != "prod"+c.want {
 				t.Errorf("%s, from %s: got %s, want prod%s", c.name, origin, got, c.want)
 			}
 		}

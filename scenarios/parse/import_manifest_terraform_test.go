@@ -45,7 +45,8 @@ func TestTerraformCommentsAreNotApplied(t *testing.T) {
 			t.Errorf("%q: %v", extra, problems)
 			continue
 		}
-		if got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, defaults+extraKeys+"}"); !reflect.DeepEqual(got, want) {
+		got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, defaults+extraKeys+"}")
+		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %+v, want %+v", extra, got, want)
 		}
 	}

@@ -36,7 +36,8 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			m := &manifestImport{scenarioNode: item}
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
-			if name := (&node{Entries: m.translatedEntries}).Use("name"); name == nil || !strings.HasPrefix(name.Text, "__") { // Skip Kafka's internal topics, whose names start with __.
+			name := (&node{Entries: m.translatedEntries}).Use("name")
+			if name == nil || !strings.HasPrefix(name.Text, "__") { // Skip Kafka's internal topics, whose names start with __.
 				merged := withDefaults(cloneNode(item), m.translatedEntries)
 				merged.Position = resource.Position
 				merged.Delete("from")
@@ -63,7 +64,8 @@ func (m *manifestImport) translateKafkaTopic(n *node) {
 // the cluster is not imported.
 func (r *parser) kafkaResourceOf(root, topic *node) *node {
 	for _, c := range clusterNodes(root) {
-		if clusterName := topic.Use("cluster"); c.Key != "" && !clusterName.HasText(c.Key) || c.Value.Use("from") == nil {
+		clusterName := topic.Use("cluster")
+		if c.Key != "" && !clusterName.HasText(c.Key) || c.Value.Use("from") == nil {
 			continue
 		}
 		problems, importFailed := len(r.problems), r.importFailed

@@ -3,9 +3,9 @@ package parse
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -43,7 +43,8 @@ func isWorkload(n *node, name string) bool {
 func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	containers := workload
 	for _, key := range []string{"spec", "template", "spec", "containers"} {
-		if containers = containers.Use(key); containers == nil {
+		containers = containers.Use(key)
+		if containers == nil {
 			return
 		}
 	}
@@ -72,7 +73,8 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 // containerCPU returns the cores in a container's requests or limits section, or 0 if unset.
 func containerCPU(n *node, section string) float64 {
 	for _, key := range []string{"resources", section, "cpu"} {
-		if n = n.Use(key); n == nil {
+		n = n.Use(key)
+		if n == nil {
 			return 0
 		}
 	}

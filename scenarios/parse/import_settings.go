@@ -74,7 +74,8 @@ func (r *parser) preprocessSettings(root *node) {
 	forEachListEntry(root.Use("topics"), func(topic *node, name string) {
 		renameReplicasKey(topic)
 		r.preprocessConfig(topics, topic, name)
-		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.Key == "" || topic.Use("cluster").HasText(c.Key) }); i >= 0 {
+		i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.Key == "" || topic.Use("cluster").HasText(c.Key) })
+		if i >= 0 {
 			r.noteIfCompacted(topic.Use("config"), clusters[i].Value.Use("config"))
 			applyPartitionAndReplicaDefaults(topic, clusters[i].Value.Use("config"))
 		}
@@ -150,7 +151,8 @@ func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string
 			if seen[e.Key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.Key), func(name string) bool { return higherLayers[name] }) {
 				continue
 			}
-			if seen[e.Key] = true; r.acceptSetting(filter, config, e) {
+			seen[e.Key] = true
+			if r.acceptSetting(filter, config, e) {
 				entries = append(entries, e)
 			}
 		}
@@ -256,7 +258,8 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 // renameReplicasKey renames a topic's replicas key to replication_factor, so that a default or a
 // manifest does not add that key a second time.
 func renameReplicasKey(n *node) {
-	if i := slices.IndexFunc(n.Entries, func(e mapEntry) bool { return e.Key == "replicas" }); i >= 0 && n.Use("replication_factor") == nil {
+	i := slices.IndexFunc(n.Entries, func(e mapEntry) bool { return e.Key == "replicas" })
+	if i >= 0 && n.Use("replication_factor") == nil {
 		n.Entries[i].Key = "replication_factor"
 	}
 }

@@ -51,7 +51,8 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 	for _, scope := range allSettingScopes() {
 		for line := range strings.Lines(string(list)) {
 			if name, ok := strings.CutPrefix(strings.TrimSpace(line), scope.String()+" "); ok {
-				if checked++; !scope.DefinesSetting(name) {
+				checked++
+				if !scope.DefinesSetting(name) {
 					t.Errorf("the %s setting %s is missing from the known names", scope, name)
 				}
 			}
@@ -221,7 +222,8 @@ producers: [{name: load, topic: bench, rate: 50 MB/s, record_size: 10 KB}]
 		"cluster.config.log.segment.delete.delay.ms=0":   false,
 	} {
 		s := mustParseFiles(t, source, nil, set)
-		if got := slices.ContainsFunc(s.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.DisksTooSmall }); got != want {
+		got := slices.ContainsFunc(s.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.DisksTooSmall })
+		if got != want {
 			t.Errorf("%s: warnings %v", set, s.Warnings)
 		}
 		if same := s.SHA256 == mustParse(t, source).SHA256; same != want {

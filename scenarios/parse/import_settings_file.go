@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // importConfigFile returns the settings in the file that a config: map refers to, as map entries.
@@ -36,7 +36,8 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.library}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
 	r.importingPath = overridePathOf(filter.scope, name)
-	if s.view = s.file.views[key]; s.view == nil {
+	s.view = s.file.views[key]
+	if s.view == nil {
 		s.view = new(fileView)
 		if s.view.properties, ok = r.loadProperties(s.file, key.scope, key.profile, from.Position); !ok {
 			return nil, recordUsed
@@ -45,7 +46,8 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	}
 	s.owner = settingsOwner{scope: filter.scope, storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, listTopicNames(owner)...)}
 	found, stored := s.storedSettings()
-	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
+	s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored
+	if !stored {
 		found = s.importSettings(owner)
 	}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || s.filter.fileNames != nil || filter.catalog != nil
@@ -109,7 +111,8 @@ type settingsImporter struct {
 // number.
 func (s *settingsImporter) positionOf(p property) position {
 	pos := s.pos
-	if pos.ImportedFrom = s.file.name; p.line > 0 {
+	pos.ImportedFrom = s.file.name
+	if p.line > 0 {
 		pos.ImportedFrom = fmt.Sprintf("%s:%d", cmp.Or(p.file, s.file.name), p.line)
 	}
 	return pos
@@ -124,7 +127,8 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 		if !clientPrefix.MatchString(p.name) {
 			return nil, false
 		}
-		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storedSettingPrefix && name != storedClientKey && name != storedVersionKey {
+		clientKey, name, _ := strings.Cut(p.name, "/")
+		if clientKey == s.owner.storedSettingPrefix && name != storedClientKey && name != storedVersionKey {
 			found = append(found, settingMatch{property: p, kafkaName: name})
 		}
 	}
@@ -164,7 +168,8 @@ func (s *settingsImporter) classifiedFileProperties() *classifiedProperties {
 	if s.kafkaSettings == nil {
 		s.kafkaSettings = kafkaSettingIndex()
 	}
-	if s.owner.kafkaSettings = s.kafkaSettings; s.filter.fileNames != nil || s.filter.catalog != nil {
+	s.owner.kafkaSettings = s.kafkaSettings
+	if s.filter.fileNames != nil || s.filter.catalog != nil {
 		s.owner.kafkaSettings = s.filter.settingIndex()
 	}
 	if s.view.classified == nil {
@@ -246,7 +251,8 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 		return false
 	}
 	s.expandPlaceholders(h)
-	if h.value = s.filter.toKafkaValue(*h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
+	h.value = s.filter.toKafkaValue(*h)
+	if s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
 			s.addCaveat(s.positionOf(h.property), "ignored: %s", message)
 			s.addUnreadSetting(h.kafkaName, "the value in "+s.positionOf(h.property).ImportedFrom+" could not be read")

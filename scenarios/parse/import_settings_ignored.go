@@ -248,7 +248,8 @@ func formatIgnoredSetting(name string, settings []*ignoredSetting) string {
 // formatSettingValue formats a value for a message, in quotes unless it is a single word.
 func formatSettingValue(value string) string {
 	value = strings.TrimSpace(value)
-	if quoted := quantity.Quote(value); value == "" || strings.Contains(value, " ") || strings.Trim(quoted, `"`) != value {
+	quoted := quantity.Quote(value)
+	if value == "" || strings.Contains(value, " ") || strings.Trim(quoted, `"`) != value {
 		return quoted
 	}
 	return value
@@ -258,7 +259,8 @@ func formatSettingValue(value string) string {
 func sourceFiles(settings []*ignoredSetting) []string {
 	var sources []string
 	for _, s := range settings {
-		if source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.pos.ImportedFrom)), "the scenario"); !slices.Contains(sources, source) {
+		source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.pos.ImportedFrom)), "the scenario")
+		if !slices.Contains(sources, source) {
 			sources = append(sources, source)
 		}
 	}

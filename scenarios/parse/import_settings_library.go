@@ -64,7 +64,8 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) cli
 		client.library = inherited.library
 	}
 	dropVersionOfReplacedLibrary(producer, client.library)
-	if client.version = producer.Use("client_version"); client.version == nil {
+	client.version = producer.Use("client_version")
+	if client.version == nil {
 		client.version = inherited.version
 	}
 	return client
@@ -72,7 +73,8 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) cli
 
 // forLibrary returns the filter for the settings of a library. f is the Java client's, which franz-go shares.
 func (f settingFilter) forLibrary(c *kafkaconfig.ClientCatalog) settingFilter {
-	if f.library = c.Library; c.Library == kafkaconfig.Librdkafka || c.Library.HasOwnNames() {
+	f.library = c.Library
+	if c.Library == kafkaconfig.Librdkafka || c.Library.HasOwnNames() {
 		f.catalog, f.rules, f.modelledSettings = c, c.Rules, c.ModelledNames()
 	}
 	if c.Library.HasOwnNames() {
@@ -134,7 +136,8 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 	var written []mapEntry // the entry from which each of canonical was converted
 	for _, e := range entries {
 		converted := e
-		if name, value := c.Canonical(e.Key, e.Value.Text); value == e.Value.Text || e.Key == "file" || e.Key == "profile" {
+		name, value := c.Canonical(e.Key, e.Value.Text)
+		if value == e.Value.Text || e.Key == "file" || e.Key == "profile" {
 			converted.Key = name
 		} else {
 			converted = withText(e, name, value)

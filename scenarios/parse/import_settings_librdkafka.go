@@ -25,7 +25,8 @@ var librdkafkaSettingIndex = sync.OnceValue(func() settingNameIndex {
 // prefix "topic." before a topic-level setting (rd_kafka_conf_set).
 func (f *clientFramework) matchWithSynonyms(p property, names settingNameIndex) (settingMatch, bool) {
 	h, ok := f.matchProperty(p)
-	if before, setting := names.cutSettingSuffix(h.wildcardText); setting != "" && h.kafkaName != noEffectMarker && (before == "" || before == "topic.") {
+	before, setting := names.cutSettingSuffix(h.wildcardText)
+	if setting != "" && h.kafkaName != noEffectMarker && (before == "" || before == "topic.") {
 		h.kafkaName = setting
 	}
 	return h, ok

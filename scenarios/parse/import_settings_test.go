@@ -69,7 +69,8 @@ func TestImportsSettingsFromPropertiesFiles(t *testing.T) {
 	if p := &s.Producers[0].Config; p.Linger != 5*time.Millisecond || !p.Transactional || p.CompressionRatio == 1 {
 		t.Errorf("producer %+v", p)
 	}
-	if g := &s.Groups[0]; g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second || g.Commit != scenario.CommitAfterProcessing {
+	g := &s.Groups[0]
+	if g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second || g.Commit != scenario.CommitAfterProcessing {
 		t.Errorf("group %+v", g)
 	}
 	checkWarning(t, messages, "harmless settings", s.Warnings, "setting_harmless")
@@ -95,7 +96,8 @@ func TestInlineSettingsEqualImportedSettings(t *testing.T) {
 		}
 		pasted = strings.Replace(pasted, "file: "+file, strings.Join(entries, ", "), 1)
 	}
-	if a, b := mustParseFiles(t, configFilesScenario, readSettingsTestdata), mustParse(t, pasted); a.SHA256 != b.SHA256 {
+	a, b := mustParseFiles(t, configFilesScenario, readSettingsTestdata), mustParse(t, pasted)
+	if a.SHA256 != b.SHA256 {
 		t.Error(cmp.Diff(a, b))
 	}
 }

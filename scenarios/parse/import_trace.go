@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -105,7 +105,8 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 	for i := 1; i < len(times); i++ {
 		steps = append(steps, times[i]-times[i-1])
 	}
-	if slices.Sort(steps); len(steps) > 0 {
+	slices.Sort(steps)
+	if len(steps) > 0 {
 		f.medianInterval = steps[(len(steps)-1)/2]
 	}
 	if first := f.points[0]; first.At > 0 {

@@ -130,7 +130,8 @@ consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, forward: out, 
 	if c := mustParse(t, text).Groups[0].Writer.Config; c.Retries != 0 || c.BufferMemory != 5000000 {
 		t.Errorf("kafka-python 2.0.2: %+v", c)
 	}
-	if w := mustParse(t, text, "consumers.g.client=java").Groups[0].Writer; w.ClientVersion != (kafkaconfig.LibraryVersion{}) || w.Config.BufferMemory != 5000000 {
+	w := mustParse(t, text, "consumers.g.client=java").Groups[0].Writer
+	if w.ClientVersion != (kafkaconfig.LibraryVersion{}) || w.Config.BufferMemory != 5000000 {
 		t.Errorf("java: %+v", w)
 	}
 }
@@ -273,7 +274,8 @@ func TestSwitchNamesWhatItChanges(t *testing.T) {
 	if c := s.Producers[0].Config; c.Idempotence || c.Linger != 9*time.Millisecond || !hasWarningOfKind(s, importCaveat) {
 		t.Errorf("kafka-python 2.0.2: %+v", c)
 	}
-	if _, problems := parseClients("config: {acks: many}", "", "", mustParseOverrides(t, "producers.p.client=sarama")...); len(problems) == 0 {
+	_, problems := parseClients("config: {acks: many}", "", "", mustParseOverrides(t, "producers.p.client=sarama")...)
+	if len(problems) == 0 {
 		t.Error("the switch hides an invalid value")
 	}
 }

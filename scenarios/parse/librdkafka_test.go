@@ -29,10 +29,12 @@ func TestLibrdkafkaSynonymsAndDerivedDefaults(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if c := &s.Producers[0].Config; c.Acks != scenario.AcksAll || c.Idempotence || c.Librdkafka.StickyLinger != 15*time.Millisecond || c.DeliveryTimeout != scenario.Forever {
+	c := &s.Producers[0].Config
+	if c.Acks != scenario.AcksAll || c.Idempotence || c.Librdkafka.StickyLinger != 15*time.Millisecond || c.DeliveryTimeout != scenario.Forever {
 		t.Errorf("producer: %+v", c)
 	}
-	if g := &s.Groups[0]; g.StoresOffsetsBeforeProcessing() || !g.Config.ResetEarliest || !g.Config.ReadCommitted || g.Config.MaxPollRecords != 1 {
+	g := &s.Groups[0]
+	if g.StoresOffsetsBeforeProcessing() || !g.Config.ResetEarliest || !g.Config.ReadCommitted || g.Config.MaxPollRecords != 1 {
 		t.Errorf("group: %+v", g.Config)
 	}
 }
@@ -70,7 +72,8 @@ func TestImportedFileSelectsLibrdkafka(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(file, problems)
 		}
-		if c := &s.Producers[0].Config; s.UsesClient(scenario.Java) || c.Acks != scenario.AcksLeader || c.DeliveryTimeout != 4*time.Second || s.Groups[0].StoresOffsetsBeforeProcessing() {
+		c := &s.Producers[0].Config
+		if s.UsesClient(scenario.Java) || c.Acks != scenario.AcksLeader || c.DeliveryTimeout != 4*time.Second || s.Groups[0].StoresOffsetsBeforeProcessing() {
 			t.Errorf("%s: got %v and %v", file, s.Producers[0].Settings, s.Groups[0].Settings)
 		}
 		if stored, err := WithOverrides(s, nil, ReadFiles(s.Files)); err != nil || stored.SHA256 != s.SHA256 {
@@ -149,7 +152,8 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 	} {
 		s := parseProducerConfig(t, config, files)
 		p := &s.Producers[0]
-		if got := fmt.Sprintf("%s %t %v", p.Client.Name(), p.Config.Acks == scenario.AcksLeader, p.Config.Linger); got != want.values {
+		got := fmt.Sprintf("%s %t %v", p.Client.Name(), p.Config.Acks == scenario.AcksLeader, p.Config.Linger)
+		if got != want.values {
 			t.Errorf("%s: got %s, want %s", config, got, want.values)
 		}
 		checkWarning(t, messages, config, caveatsOf(s), want.caveat)
@@ -171,7 +175,8 @@ func TestOverriddenClientConvertsSettings(t *testing.T) {
 		t.Errorf("java: %+v", c)
 	}
 	checkWarning(t, messages, "java", caveatsOf(s), importCaveat)
-	if s = switchTo("franz-go", producer, group); s.Producers[0].Config.Acks != scenario.AcksLeader {
+	s = switchTo("franz-go", producer, group)
+	if s.Producers[0].Config.Acks != scenario.AcksLeader {
 		t.Errorf("franz-go: %v", s.Producers[0].Settings)
 	}
 	s = switchTo("librdkafka", "config: {buffer.memory: 2097152, max.block.ms: 0}", "config: {max.poll.records: 20}")
@@ -190,7 +195,8 @@ func TestOverriddenAutoscalerRangeMovesMembers(t *testing.T) {
 func TestYearsWarnThatConsumersDoNotCrash(t *testing.T) {
 	for client, want := range map[string]bool{"librdkafka": true, "java": false} {
 		s, _ := parseClients("", "client: "+client, "")
-		if got := s.ExtendedToYears(1).AmbiguityWarnings(); strings.Contains(fmt.Sprint(got), "consumer_crash") != want {
+		got := s.ExtendedToYears(1).AmbiguityWarnings()
+		if strings.Contains(fmt.Sprint(got), "consumer_crash") != want {
 			t.Errorf("%s: %v", client, got)
 		}
 	}

@@ -15,9 +15,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // Options are the optional inputs of Scenario. The zero value is valid.
@@ -44,7 +44,8 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 	spec, problems := r.parseScenario(source, o)
 	if len(problems) > 0 && r.hasDetectedClient {
 		// Earlier releases simulated such a file with the Java client, and those scenarios must still run.
-		if withJava, _ := (&parser{fileName: name, detectedClientProblem: problems[0].Message}).parseScenario(source, o); withJava != nil {
+		withJava, _ := (&parser{fileName: name, detectedClientProblem: problems[0].Message}).parseScenario(source, o)
+		if withJava != nil {
 			return withJava, nil
 		}
 	}
@@ -66,10 +67,12 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 		r.errorf(root.Position, "the scenario is %s; it must be a map with the keys %s", describeNode(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
 		return nil, r.sortedProblems()
 	}
-	if r.applyOverrides(root); o.Added != nil {
+	r.applyOverrides(root)
+	if o.Added != nil {
 		r.mergeAddedFile(root, o.Added)
 	}
-	if r.preprocessSettings(root); r.importFailed {
+	r.preprocessSettings(root)
+	if r.importFailed {
 		return nil, r.sortedProblems()
 	}
 	r.root = root

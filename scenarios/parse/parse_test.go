@@ -80,14 +80,16 @@ func TestParsesExampleScenario(t *testing.T) {
 	if g.Protocol != scenario.Cooperative || g.Client != scenario.FranzGo || g.Members != 6 || g.Processing.Time != 500*time.Microsecond || g.Processing.Distribution != scenario.ExponentialDistribution || g.Config.SessionTimeout != 10*time.Second {
 		t.Errorf("group: %+v", g)
 	}
-	if a := g.Autoscaler; a == nil || a.Target != 1500 || a.Parameters["scale_in_cooldown"] != 300 || a.Parameters["low_at"] != 0.9 {
+	a := g.Autoscaler
+	if a == nil || a.Target != 1500 || a.Parameters["scale_in_cooldown"] != 300 || a.Parameters["low_at"] != 0.9 {
 		t.Errorf("autoscaler: %+v", g.Autoscaler)
 	}
 	f := s.Faults[0]
 	if f.At != 30*time.Second || f.Kind != scenario.BrokerCrash || f.Target.Kind != scenario.TargetLeaderOf || f.Target.Partition != 0 || f.Duration != 20*time.Second || f.Process != nil {
 		t.Errorf("first fault: %+v", f)
 	}
-	if r := s.Faults[1].Process; r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" || r.Duration.Distribution != scenario.ExponentialDistribution || r.Duration.Mean != 10*time.Minute {
+	r := s.Faults[1].Process
+	if r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" || r.Duration.Distribution != scenario.ExponentialDistribution || r.Duration.Mean != 10*time.Minute {
 		t.Errorf("random fault: %+v", s.Faults[1])
 	}
 	if len(s.Objectives) != 4 || s.Objectives[3].Aggregate != scenario.AggregateProbability || s.Objectives[3].Value != 1e-6 {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -24,7 +24,8 @@ func (s *resolver) resolveAlerts() {
 		}
 	}
 	f := &s.file.scrapeConfig.val
-	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
+	s.spec.Scrape.Interval = f.interval.val
+	if f.interval.val%time.Second != 0 {
 		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it", format.ExactDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
@@ -34,7 +35,8 @@ func (s *resolver) resolveAlerts() {
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
 	for _, l := range f.jobNames.val {
-		if jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
+		jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}
+		if !slices.Contains(jobs, l.Name) {
 			s.errorf(position{Line: l.Line, Column: l.Column}, "jobs: unknown job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
@@ -66,7 +68,8 @@ func stripNonRuleDocuments(text string) string {
 	from := 0
 	for _, cut := range append(regex.Cached(`(?m)^---`).FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
 		document := text[from:cut[0]]
-		if kind := regex.Cached(`(?m)^kind: *["']?(\w+)`).FindStringSubmatch(document); kind != nil && kind[1] != "PrometheusRule" && !strings.HasSuffix(kind[1], "List") {
+		kind := regex.Cached(`(?m)^kind: *["']?(\w+)`).FindStringSubmatch(document)
+		if kind != nil && kind[1] != "PrometheusRule" && !strings.HasSuffix(kind[1], "List") {
 			document = strings.Repeat("\n", strings.Count(document, "\n"))
 		}
 		out.WriteString(document + text[cut[0]:cut[1]])

@@ -75,7 +75,8 @@ func TestScheduleAutoscalerStepsSetMinAndMaxMembers(t *testing.T) {
 	t.Parallel()
 	source := strings.Replace(smallScenario, "members: 2, ", "", 1)
 	s := mustParse(t, source, "consumers.readers.autoscaler={kind: schedule, steps: [{at: 6 h, members: 4}, {at: 22 h, members: 3}]}")
-	if g := s.Groups[0]; g.Members != 3 || g.Autoscaler.Min != 3 || g.Autoscaler.Max != 4 || len(g.Autoscaler.Steps) != 2 {
+	g := s.Groups[0]
+	if g.Members != 3 || g.Autoscaler.Min != 3 || g.Autoscaler.Max != 4 || len(g.Autoscaler.Steps) != 2 {
 		t.Errorf("%+v %+v", g, g.Autoscaler)
 	}
 }
@@ -88,7 +89,8 @@ func TestNewerAutoscalerParametersAreOmittedAtDefaults(t *testing.T) {
 		{"{kind: keda}", "{kind: keda, version: 2.20, metric_type: average_value, use_cached_metrics: false}"},
 		{"{kind: target_tracking, metric: cpu, target: 60 %, max: 4}", "{kind: target_tracking, metric: cpu, target: 60 %, max: 4, point: 60 s}"},
 	} {
-		if without, with := mustParseAutoscaler(t, c[0]), mustParseAutoscaler(t, c[1]); !reflect.DeepEqual(without, with) {
+		without, with := mustParseAutoscaler(t, c[0]), mustParseAutoscaler(t, c[1])
+		if !reflect.DeepEqual(without, with) {
 			t.Errorf("%s is %+v, and %s is %+v", c[0], without, c[1], with)
 		}
 	}

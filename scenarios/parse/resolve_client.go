@@ -218,7 +218,8 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 // for share groups.
 func (s *resolver) resolveGroupProtocol(g *scenario.Group, f *rawConsumerGroup) {
 	supported := g.Client.Protocols(f.clientVersion.val)
-	if g.Protocol = f.protocol.orDefault(supported[0]); slices.Contains(supported, g.Protocol) || g.IsShareGroup() {
+	g.Protocol = f.protocol.orDefault(supported[0])
+	if slices.Contains(supported, g.Protocol) || g.IsShareGroup() {
 		return
 	}
 	missing := "cooperative rebalancing"
@@ -247,7 +248,8 @@ func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	case !lognormal && p.p99Time.isSet():
 		s.errorf(p.p99Time.node.Position, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
 	case lognormal && p.p99Time.valid && p.meanTime.valid:
-		if ratio := float64(p.p99Time.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
+		ratio := float64(p.p99Time.val) / float64(p.meanTime.val)
+		if p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
 			s.errorf(p.p99Time.node.Position, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", format.ExactDuration(p.p99Time.val), format.ExactDuration(p.meanTime.val))
 		}
 	}

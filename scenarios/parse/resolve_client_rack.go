@@ -41,7 +41,8 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 		return
 	}
 	if len(g.Zones) == 0 && !isRemote {
-		if g.Zones = racks; !isOwn {
+		g.Zones = racks
+		if !isOwn {
 			g.Zones = []string{g.Config.Rack}
 		}
 	}

@@ -151,7 +151,8 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 	hw, ok := scenario.HardwareByName(name)
 	switch {
 	case strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml"):
-		if hw = s.loadProfileFile(name, pos); hw == nil {
+		hw = s.loadProfileFile(name, pos)
+		if hw == nil {
 			return nil
 		}
 	case !ok:

@@ -114,7 +114,8 @@ func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 	if plain.SHA256 != named.SHA256 || plain.SHA256 == configured.SHA256 || len(configured.Producers) != 1 {
 		t.Errorf("hashes %s, %s and %s, producers %+v", plain.SHA256, named.SHA256, configured.SHA256, configured.Producers)
 	}
-	if w := configured.Groups[0].Writer; w.Topic != 1 || w.Instances != 2 || w.Config.MaxBlock != time.Second || configured.Groups[1].Writer != nil {
+	w := configured.Groups[0].Writer
+	if w.Topic != 1 || w.Instances != 2 || w.Config.MaxBlock != time.Second || configured.Groups[1].Writer != nil {
 		t.Errorf("%+v, %+v", w, configured.Groups[1].Writer)
 	}
 	connect := mustParse(t, with(", {name: g, config: {acks: 1}}"), "consumers.g.framework=connect").Groups[0].Writer.Config

@@ -12,7 +12,8 @@ import (
 func (s *resolver) warnAboutCompaction() {
 	var withoutKeys []string
 	for i := range s.spec.Topics {
-		if t := &s.spec.Topics[i]; t.Config.IsCompacted() && !slices.Contains(withoutKeys, t.Name) &&
+		t := &s.spec.Topics[i]
+		if t.Config.IsCompacted() && !slices.Contains(withoutKeys, t.Name) &&
 			slices.ContainsFunc(s.spec.PossibleInflows(i), func(in scenario.TopicInflow) bool { return !in.Producer.HasFixedKeySet() }) {
 			withoutKeys = append(withoutKeys, t.Name)
 		}

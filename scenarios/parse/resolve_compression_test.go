@@ -43,7 +43,8 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 		},
 	} {
 		spec := mustParseFiles(t, compressionScenario, nil, c.set...)
-		if a, b := spec.TopicInflows(0)[0].MeanRecordBytes, spec.TopicInflows(1)[0].MeanRecordBytes; a != c.sizeA || b != c.sizeB {
+		a, b := spec.TopicInflows(0)[0].MeanRecordBytes, spec.TopicInflows(1)[0].MeanRecordBytes
+		if a != c.sizeA || b != c.sizeB {
 			t.Errorf("%v: records have %g and %g bytes, want %g and %g", c.set, a, b, c.sizeA, c.sizeB)
 		}
 		name := fmt.Sprint(c.set)

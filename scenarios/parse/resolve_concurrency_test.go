@@ -53,7 +53,8 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 			t.Errorf("%s: %v", c.keys, problems)
 			continue
 		}
-		if g := &s.Groups[0]; g.Members != c.members || g.MaxMembers() != c.maxMembers || g.ConsumersPerPod() != c.perPod {
+		g := &s.Groups[0]
+		if g.Members != c.members || g.MaxMembers() != c.maxMembers || g.ConsumersPerPod() != c.perPod {
 			t.Errorf("%s: %d to %d consumers, %d per pod; want %d to %d, and %d", c.keys, g.Members, g.MaxMembers(), g.ConsumersPerPod(), c.members, c.maxMembers, c.perPod)
 		}
 		checkWarning(t, messages, c.keys, s.Warnings, c.warning)

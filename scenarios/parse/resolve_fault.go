@@ -199,7 +199,8 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 	switch {
 	case errors.Is(err, errNotATarget) && len(rule.AllowedTargets) > 0:
 		hint := "use one of " + formatTargetKinds(rule.AllowedTargets)
-		if meant := s.suggestTarget(text, cluster, rule.AllowedTargets, f.kind.node.HasText("zone_loss")); meant != "" {
+		meant := s.suggestTarget(text, cluster, rule.AllowedTargets, f.kind.node.HasText("zone_loss"))
+		if meant != "" {
 			hint = "write target: " + meant
 		}
 		s.errorf(pos, "target: %s is not a valid target; %s", quantity.Quote(f.target.val), hint)
@@ -339,7 +340,8 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.newPartitionCount.val
 	current := s.spec.Topics[topic].Partitions
 	for i := range s.spec.Faults {
-		if before := &s.spec.Faults[i]; before.Kind == scenario.AddPartitions && before.Topic == topic && before.At <= out.At {
+		before := &s.spec.Faults[i]
+		if before.Kind == scenario.AddPartitions && before.Topic == topic && before.At <= out.At {
 			current = max(current, before.Partitions)
 		}
 	}

@@ -44,16 +44,19 @@ func TestWithFailureRatesMatchesRatesKeyInFile(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(fleetScenarioTemplate, "HARDWARE", "m7g.xlarge", 1)
 	likely, high := mustParse(t, text+"  - {fleet: aws_ebs}\n"), mustParse(t, text+"  - {fleet: aws_ebs, rates: high}\n")
-	if got := likely.WithFailureRates(scenario.HighFailureRates); got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
+	got := likely.WithFailureRates(scenario.HighFailureRates)
+	if got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
 		t.Errorf("at high rates it is not the scenario with rates: high")
 	}
 	if likely.WithFailureRates(scenario.LikelyFailureRates) != likely {
 		t.Error("at its own rates it is not itself")
 	}
-	if noFleet := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n"); noFleet.WithFailureRates(scenario.HighFailureRates) != noFleet {
+	noFleet := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n")
+	if noFleet.WithFailureRates(scenario.HighFailureRates) != noFleet {
 		t.Error("a scenario without a fleet is not itself at other rates")
 	}
-	if fast, slow := likely.WithFailureRates(scenario.LowFailureRates).Clusters[0].ReReplicationRate(), high.Clusters[0].ReReplicationRate(); fast != 200e6 || slow != 50e6 {
+	fast, slow := likely.WithFailureRates(scenario.LowFailureRates).Clusters[0].ReReplicationRate(), high.Clusters[0].ReReplicationRate()
+	if fast != 200e6 || slow != 50e6 {
 		t.Errorf("copies %v at low rates and %v at high ones, want 200 and 50 MB/s", fast, slow)
 	}
 }

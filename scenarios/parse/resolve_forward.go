@@ -51,7 +51,8 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.PoissonArrivals, Partitioner: scenario.DefaultPartitioner}
 	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" forwards the records that it consumes, so its producer can set only a client, settings and transactions",
 		"client", "client_version", "config", "client_options", "transactions", "user", "compression_ratio")
-	if p.Client = entry.val.clientLibrary.orDefault(g.Client); p.Client == g.Client {
+	p.Client = entry.val.clientLibrary.orDefault(g.Client)
+	if p.Client == g.Client {
 		p.ClientVersion = g.ClientVersion
 	}
 	merged := *entry

@@ -66,7 +66,8 @@ func (s *resolver) resolveLink(f *rawLink) {
 	default:
 		s.spec.Links = append(s.spec.Links, scenario.Link{Between: [2]int{min(a, b), max(a, b)}, RTT: f.rtt.val})
 		for _, i := range []int{a, b} {
-			if c := &s.spec.Clusters[i]; len(s.problems) == 0 { // An invalid cluster may have no brokers.
+			c := &s.spec.Clusters[i]
+			if len(s.problems) == 0 { // An invalid cluster may have no brokers.
 				c.SocketBuffers = scenario.SocketBuffers{Send: c.DistantWindows().Send(c.Config.SendBuffer), Receive: c.DistantWindows().Receive(c.Config.ReceiveBuffer)}
 			}
 		}
@@ -100,7 +101,8 @@ func (s *resolver) locateProducer(p *scenario.Producer, f *rawProducer) {
 		destinations = append(destinations, s.spec.Topics[p.Standby.Topic].Cluster)
 	}
 	for i := range s.spec.Faults {
-		if x := &s.spec.Faults[i]; x.Kind == scenario.ClusterEvacuation && slices.Contains(destinations, x.Target.Cluster) {
+		x := &s.spec.Faults[i]
+		if x.Kind == scenario.ClusterEvacuation && slices.Contains(destinations, x.Target.Cluster) {
 			destinations = append(destinations, x.To)
 		}
 	}

@@ -91,7 +91,8 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 		return
 	}
 	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {
-		if t := &s.spec.Topics[i]; t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
+		t := &s.spec.Topics[i]
+		if t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
 			s.warnCaveat(diag.LogsStartEmpty, f.node.Position,
 				"the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
 					"cluster to start with the retained data, or logs: empty if the cluster is new", cause)

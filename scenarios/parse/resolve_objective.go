@@ -242,7 +242,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	case "bytes/s":
 		v, err = quantity.DecodeByteRate(text)
 	case "ratio":
-		if v, err = quantity.DecodeRatio(text); err == nil && v > 1 {
+		v, err = quantity.DecodeRatio(text)
+		if err == nil && v > 1 {
 			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
 		}
 	case "member-seconds", "node-seconds":
@@ -384,7 +385,8 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 			parts = append(parts, label+"="+v)
 		}
 	}
-	if nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") }); len(nonCluster) > 1 {
+	nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") })
+	if len(nonCluster) > 1 {
 		return ref, fmt.Errorf("%s accepts only one label besides cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
 	ref.canonicalText = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"

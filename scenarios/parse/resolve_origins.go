@@ -11,7 +11,8 @@ import (
 
 // addUnreadSetting records that a file has a value for a durability setting that was not used.
 func (r *parser) addUnreadSetting(name, reason string) {
-	if g := (scenario.Guess{Path: r.importingPath + ".config." + name, Reason: reason}); kafkaconfig.IsDurabilitySetting(name) && !slices.Contains(r.unreadSettings, g) {
+	g := (scenario.Guess{Path: r.importingPath + ".config." + name, Reason: reason})
+	if kafkaconfig.IsDurabilitySetting(name) && !slices.Contains(r.unreadSettings, g) {
 		r.unreadSettings = append(r.unreadSettings, g)
 	}
 }
@@ -57,7 +58,8 @@ func (s *resolver) collectGuesses(lines []string, path string, n *node) {
 	}
 	for _, e := range n.Entries {
 		child := strings.TrimPrefix(path+"."+e.Key, ".")
-		if pos := e.Value.Position; e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 && pos.Line <= len(lines) {
+		pos := e.Value.Position
+		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 && pos.Line <= len(lines) {
 			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
 				s.spec.Guesses = append(s.spec.Guesses, scenario.Guess{Path: child, Reason: strings.TrimSpace(reason)})
 			}

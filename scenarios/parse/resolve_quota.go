@@ -15,7 +15,8 @@ func (s *resolver) resolveUsers() {
 	for i := range s.file.users.val {
 		v := &s.file.users.val[i]
 		f := &v.val
-		if names[i] = &f.name; v.valid && !f.name.isSet() {
+		names[i] = &f.name
+		if v.valid && !f.name.isSet() {
 			s.errorf(v.node.Position, "name is missing in a user; add a name, or import KafkaUser resources with from")
 		}
 		q := scenario.Quota{Of: userQuotaPrefix + f.name.val}

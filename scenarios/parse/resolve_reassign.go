@@ -46,7 +46,8 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	if f.movesPerBroker.valid {
 		out.Move.MovesPerBroker = new(f.movesPerBroker.val)
 	}
-	if duration := v.node.Use("duration"); out.Kind == scenario.ReplaceBroker {
+	duration := v.node.Use("duration")
+	if out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {
 		s.errorf(duration.Position, "duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it", faultKindWithArticle(out.Kind))
@@ -124,7 +125,8 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 	default:
 		return present
 	}
-	if name, replicas := s.mostReplicatedAffectedTopic(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
+	name, replicas := s.mostReplicatedAffectedTopic(f)
+	if replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
 		s.errorf(pos, "%s has %s per partition, but %s leaves only %s for them; each replica needs its own broker",
 			name, format.Count(replicas, "replica"), faultKindWithArticle(f.Kind), format.Count(len(f.Move.Onto), "broker"))
 	}
@@ -161,7 +163,8 @@ func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, 
 	if f.Kind != scenario.RemoveBroker {
 		return name, replicas
 	}
-	if n := c.Config.OffsetsReplicationFactor; n > replicas && c.CanCreateOffsetsTopic() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
+	n := c.Config.OffsetsReplicationFactor
+	if n > replicas && c.CanCreateOffsetsTopic() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
 		name, replicas = "__consumer_offsets", n
 	}
 	return name, replicas

@@ -45,7 +45,8 @@ func (s *resolver) resolveServices() {
 				s.errorf(n.Position, "%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
 			}
 		}
-		if instances += v.Instances; instances > maxClients && instances-v.Instances <= maxClients {
+		instances += v.Instances
+		if instances > maxClients && instances-v.Instances <= maxClients {
 			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total", format.Int(maxClients))
 		}
 		s.spec.Services = append(s.spec.Services, v)

@@ -29,7 +29,8 @@ func TestServicesDoNotRequireCluster(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const servicesOnly = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\nservices: "
-	if s := mustParse(t, servicesOnly+"{shop: {threads: 5, time: 1 ms}}\n"); len(s.Topics) > 0 || len(s.Clusters[0].Brokers) != 1 || len(s.BlockingProblems()) > 0 {
+	s := mustParse(t, servicesOnly+"{shop: {threads: 5, time: 1 ms}}\n")
+	if len(s.Topics) > 0 || len(s.Clusters[0].Brokers) != 1 || len(s.BlockingProblems()) > 0 {
 		t.Errorf("%+v", s)
 	}
 	for _, text := range []string{
@@ -51,7 +52,8 @@ func TestPublishingServiceGetsProducer(t *testing.T) {
 		p.Arrivals != scenario.SendPerServiceCall || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
 		t.Errorf("%+v has the producer %+v", api, p)
 	}
-	if got := s.Services[0].Time; got != (scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
+	got := s.Services[0].Time
+	if got != (scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
 		t.Errorf("the store takes %+v", got)
 	}
 	if calls := s.Groups[0].Processing.Calls; len(calls) != 2 || calls[0] != 0 {
@@ -79,7 +81,8 @@ func TestWarnsAboutUnusedServiceSettings(t *testing.T) {
 func TestProcessingTimeIncludesServiceCalls(t *testing.T) {
 	t.Parallel()
 	want := time.Millisecond + 2*3264*time.Microsecond
-	if got := mustParse(t, servicesScenario).Groups[0].Processing.TotalTimePerRecord(); (got - want).Abs() > 2*time.Microsecond {
+	got := mustParse(t, servicesScenario).Groups[0].Processing.TotalTimePerRecord()
+	if (got - want).Abs() > 2*time.Microsecond {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

@@ -140,7 +140,8 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	lock := g.Config.Share.LockDuration
 	partitions, _ := s.partitionCounts(g)
 	fullPoll := min(int(g.Config.MaxPollRecords), partitions*g.Config.Share.MaxRecordLocks) // The in-flight windows also limit a poll.
-	if fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds(); fits <= float64(fullPoll) {
+	fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds()
+	if fits <= float64(fullPoll) {
 		s.warnCaveat("share_locks_expire", pos,
 			"group %s may never recover from a backlog, even a random one, because a full poll outlasts its locks (%s) and is then delivered again; lower max.poll.records or raise share.record.lock.duration.ms",
 			g.Name, format.ExactDuration(lock))

@@ -55,7 +55,8 @@ func (s *resolver) checkTieredTopics() {
 		f, n := &s.spec.Faults[i], s.file.faults.val[i].node
 		wasTiered := configs[f.Topic].IsTiered()
 		f.ApplyConfigChange(&configs[f.Topic])
-		if check(f.Topic, n); wasTiered && !configs[f.Topic].IsTiered() {
+		check(f.Topic, n)
+		if wasTiered && !configs[f.Topic].IsTiered() {
 			s.markUnsupported(n, "turning tiered storage off during a run; use an object_store_outage to stop uploads")
 		}
 	}
@@ -74,7 +75,8 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 			}
 		}
 	}
-	if c := &s.spec.Clusters[cluster]; isUsed {
+	c := &s.spec.Clusters[cluster]
+	if isUsed {
 		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version.IsBefore(scenario.V43) {
 			s.warnCaveat(needsNewerKafka, f.node.Position,
 				"follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")

@@ -78,7 +78,8 @@ func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([
 // matchTopics returns the topics whose names match a pattern in which * stands for any text.
 func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
 	// Count the search as references, which bounds the time that a file with many patterns takes.
-	if s.topicReferenceCount += len(s.spec.Topics) / 10; s.topicReferenceCount > maxTopicReferences {
+	s.topicReferenceCount += len(s.spec.Topics) / 10
+	if s.topicReferenceCount > maxTopicReferences {
 		return nil, errTooManyTopicReferences
 	}
 	var matches []int
@@ -130,7 +131,8 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 			p.Topic = topics[0]
 		}
 	case f.topics.valid:
-		if topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer can write to only"); len(topics) > 0 {
+		topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer can write to only")
+		if len(topics) > 0 {
 			p.Topic = topics[0]
 			if len(topics) > 1 {
 				p.Topics = topics
@@ -174,7 +176,8 @@ func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluste
 			continue
 		}
 		topics, err := s.lookupTopics(name.val, cluster, repeat)
-		if s.topicReferenceCount += len(topics); err == nil && s.topicReferenceCount > maxTopicReferences {
+		s.topicReferenceCount += len(topics)
+		if err == nil && s.topicReferenceCount > maxTopicReferences {
 			err = errTooManyTopicReferences
 		}
 		if err != nil {

@@ -25,10 +25,12 @@ func TestProducerTopicListIsNormalized(t *testing.T) {
 	if p.Topic != 0 || !slices.Equal(p.TopicIndexes(), []int{0, 2}) {
 		t.Errorf("topic %d, writes to %v; want 0 and 0, 2", p.Topic, p.TopicIndexes())
 	}
-	if reordered := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, rest]"); reordered.SHA256 != s.SHA256 {
+	reordered := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, rest]")
+	if reordered.SHA256 != s.SHA256 {
 		t.Error("the order of topics changes the hash")
 	}
-	if other := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, searches]"); other.SHA256 == s.SHA256 {
+	other := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, searches]")
+	if other.SHA256 == s.SHA256 {
 		t.Error("another topic leaves the hash as it is")
 	}
 	listOfOne := mustParse(t, multiTopicScenario, "producers.app.topics=[searches]")

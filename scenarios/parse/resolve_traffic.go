@@ -66,7 +66,8 @@ func (s *resolver) placeTemporaryTraffic() {
 	}
 	start := startOfBusiestPeriod(s.spec, t.For)
 	lower := []scenario.Burst{{At: start, Hold: t.For, Factor: t.Factor}}
-	if end := start + t.For; t.Factor > 1 {
+	end := start + t.For
+	if t.Factor > 1 {
 		lower = []scenario.Burst{{Hold: start, Factor: 1 / t.Factor}, {At: end, Hold: s.spec.Duration - end, Factor: 1 / t.Factor}}
 	}
 	lower = slices.DeleteFunc(lower, func(b scenario.Burst) bool { return b.Hold <= 0 })

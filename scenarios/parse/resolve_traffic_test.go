@@ -26,7 +26,8 @@ producers: [{name: p, topic: t, record_size: 1 KB, ` + producer + "}]\n"
 
 func TestPermanentTrafficMultipliesProducersAndRequests(t *testing.T) {
 	spec := parseWithTraffic(t, "1 h", "rate: {shape: diurnal, peak: 100/s, peak_to_trough: 4}", scenario.Traffic{Factor: 3})
-	if rate := spec.Producers[0].Rate; rate.Peak != 300 || rate.Trough != 75 || rate.MeanRate(0, time.Hour) != 187.5 || len(rate.Bursts) > 0 {
+	rate := spec.Producers[0].Rate
+	if rate.Peak != 300 || rate.Trough != 75 || rate.MeanRate(0, time.Hour) != 187.5 || len(rate.Bursts) > 0 {
 		t.Errorf("the producer's rate is %+v, want three times the curve", rate)
 	}
 	if spec.Requests[0].Rate.Peak != 30 || spec.Duration != time.Hour || spec.Clusters[0].FullLogs {

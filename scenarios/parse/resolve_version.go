@@ -92,7 +92,8 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	wasEnabled := false
 	limit := func(isEnabled *bool, settings []scenario.Setting) {
 		wasEnabled, *isEnabled = wasEnabled || *isEnabled, *isEnabled && !usesKRaft
-		if i := slices.IndexFunc(settings, func(x scenario.Setting) bool { return x.Name == uncleanElectionSetting }); i >= 0 && usesKRaft {
+		i := slices.IndexFunc(settings, func(x scenario.Setting) bool { return x.Name == uncleanElectionSetting })
+		if i >= 0 && usesKRaft {
 			settings[i].Status, settings[i].Reason = kafkaconfig.NoEffectOnResults, "It "+reason
 		}
 	}

@@ -78,7 +78,8 @@ func TestZooKeeperSessionTimeoutAppliesOnlyToKafka3(t *testing.T) {
 	for version, want := range map[string]time.Duration{"3.7": 18 * time.Second, "4.3": 9 * time.Second} {
 		s := mustParse(t, kafka3Scenario, "cluster.kafka="+version, "cluster.config.zookeeper.session.timeout.ms=18000",
 			"topics.t.config.unclean.leader.election.enable=true")
-		if got := s.Clusters[0].Config.SessionTimeout; got != want || !s.Topics[0].Config.UncleanElection || len(caveatsOf(s)) > 0 {
+		got := s.Clusters[0].Config.SessionTimeout
+		if got != want || !s.Topics[0].Config.UncleanElection || len(caveatsOf(s)) > 0 {
 			t.Errorf("%s: a session of %v, unclean elections %t, caveats %v", version, got, s.Topics[0].Config.UncleanElection, caveatsOf(s))
 		}
 	}

@@ -100,7 +100,8 @@ func TestPasswordsInOverridesAreRedacted(t *testing.T) {
 		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // In this case, a missing brace makes the YAML invalid.
 	} {
 		_, problems := Scenario("test.yaml", []byte(source), Options{})
-		if text := RenderProblems([]byte(source), problems); len(problems) == 0 || strings.Contains(text, "swordfish") {
+		text := RenderProblems([]byte(source), problems)
+		if len(problems) == 0 || strings.Contains(text, "swordfish") {
 			t.Errorf("a message shows the password:\n%s", text)
 		}
 	}

@@ -42,7 +42,8 @@ func TestErrorsShowTheExactCorrection(t *testing.T) {
 
 func TestUnimplementedAutoscalerParsesButIsNotDocumented(t *testing.T) {
 	t.Parallel()
-	if spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: pid, metric: cpu, target: 50 %, max: 4}"); len(spec.BlockingProblems()) != 1 {
+	spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: pid, metric: cpu, target: 50 %, max: 4}")
+	if len(spec.BlockingProblems()) != 1 {
 		t.Errorf("got the blocking problems %v, want one", spec.BlockingProblems())
 	}
 	if text, err := Reference("consumers.autoscaler"); err != nil || strings.Contains(text, "pid") {

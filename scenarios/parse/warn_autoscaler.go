@@ -19,7 +19,8 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	if g.Autoscaler == nil || !f.kind.valid {
 		return
 	}
-	if topic := f.lagTopic; topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
+	topic := f.lagTopic
+	if topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
 		report := s.warn
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
@@ -77,7 +78,8 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	// KEDA caps the reported lag at the threshold times the partition count, so with n members the
 	// HPA sees a ratio of at most partitions/n.
 	tolerance := a.Behavior.Up.Tolerance
-	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodCountForConsumers(all), a.Max) {
+	stallSize := int(math.Ceil(float64(all) / (1 + tolerance)))
+	if stallSize < min(g.PodCountForConsumers(all), a.Max) {
 		s.warn("autoscaler_may_stick", f.keyPosition("behavior"),
 			"the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
 			g.FormatPodCount(stallSize), format.Count(all, "partition"), format.ExactNumber(tolerance*100), math.Floor(100/float64(all))/100)
@@ -116,7 +118,8 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	rate := s.minGroupInputRate(g)
 	uncommitted := rate * commitInterval.Seconds() / 2
 	maxMembers := float64(a.Max)
-	if all, _ := s.partitionCounts(g); isCappedByPartitions(a) {
+	all, _ := s.partitionCounts(g)
+	if isCappedByPartitions(a) {
 		maxMembers = min(maxMembers, float64(all))
 	}
 	if uncommitted/threshold < maxMembers || rate/capacity > maxMembers/2 {

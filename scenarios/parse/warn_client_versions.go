@@ -14,7 +14,8 @@ import (
 func (s *resolver) warnAboutIncompatibleClients() {
 	isReported := map[string]bool{}
 	check := func(c *kafkaconfig.ClientCatalog, otherSettings []scenario.Setting, cluster int, n *node) {
-		if text := describeIncompatibility(c, otherSettings, s.spec.Clusters[cluster].Version); text != "" && !isReported[text] {
+		text := describeIncompatibility(c, otherSettings, s.spec.Clusters[cluster].Version)
+		if text != "" && !isReported[text] {
 			isReported[text] = true
 			s.warnCaveat(diag.ClientIncompatible, n.Position, "%s", text)
 		}

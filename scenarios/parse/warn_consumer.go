@@ -80,7 +80,8 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	}
 	g := &s.spec.Groups[f.Target.Group]
 	remaining := s.spec.Duration - f.At
-	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
+	perPod := f.Duration + g.Startup + f.Pause
+	if float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
 		s.warn("restart_too_slow", pos,
 			"the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
 			g.FormatPodCount(g.InitialPodCount()), format.ExactDuration(perPod.Round(time.Millisecond)), format.ExactDuration(remaining))

@@ -18,7 +18,8 @@ func TestWarnsAboutGroupsThatCannotConsume(t *testing.T) {
 		"{fetch.max.wait.ms: 30000}": false,
 	} {
 		s := mustParse(t, source, "consumers.g.config="+config)
-		if got := len(s.Warnings) == 1 && len(s.UnsupportedBy(scenario.YearlyModel)) == 1; got != warned || len(s.UnsupportedBy(scenario.BatchModel)) > 0 {
+		got := len(s.Warnings) == 1 && len(s.UnsupportedBy(scenario.YearlyModel)) == 1
+		if got != warned || len(s.UnsupportedBy(scenario.BatchModel)) > 0 {
 			t.Errorf("%s: warnings %+v, unsupported %+v, want one of each: %v", config, s.Warnings, s.Unsupported, warned)
 		}
 	}

@@ -86,7 +86,8 @@ func TestGroupFailsOverToTheMirrorAmongSeveralForwarders(t *testing.T) {
 		{"", "", "t"}, {"", "", "east.t"}, {"", " framework: connect,", "copy"}, {", framework: connect", " framework: connect,", "t"},
 	} {
 		s := mustParse(t, withSecondForwarder(c.keys, c.keysOfMirror), "topics.1.name="+c.copyName, "consumers.mm2.forward.topic="+c.copyName)
-		if x, _ := s.FailoverOf(0); s.Topics[x.Topics[0]].Name != c.copyName || hasWarningOfKind(s, "switch_with_several_mirrors") {
+		x, _ := s.FailoverOf(0)
+		if s.Topics[x.Topics[0]].Name != c.copyName || hasWarningOfKind(s, "switch_with_several_mirrors") {
 			t.Errorf("%+v: ledger resumes in %s, with the warnings %v", c, s.Topics[x.Topics[0]].Name, s.Warnings)
 		}
 	}

@@ -41,7 +41,8 @@ func TestWarnsAboutExpiredOffsets(t *testing.T) {
 		"seed=1": true, "faults.0.duration=6 d": false, "faults.0.target=member 1 of g": false, "consumers.g.members=1": true,
 		"cluster.config.offsets.retention.minutes=20160": false, "cluster.config.offsets.retention.minutes=2147483647": false,
 	} {
-		if got := slices.ContainsFunc(mustParse(t, source, set).Warnings, func(w scenario.Problem) bool { return w.Kind == "offsets_expire" }); got != want {
+		got := slices.ContainsFunc(mustParse(t, source, set).Warnings, func(w scenario.Problem) bool { return w.Kind == "offsets_expire" })
+		if got != want {
 			t.Errorf("with %s: warned %v, want %v", set, got, want)
 		}
 	}

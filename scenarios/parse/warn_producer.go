@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -34,7 +34,8 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		}
 		// KafkaApis.getCoordinator creates __transaction_state like __consumer_offsets, and
 		// initTransactions blocks until it exists.
-		if c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]; c.Config.TransactionsReplicated > len(c.Brokers) {
+		c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]
+		if c.Config.TransactionsReplicated > len(c.Brokers) {
 			s.warn("transaction_topic_unavailable", f.node.Position,
 				"producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
 					"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
@@ -69,7 +70,8 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	for _, b := range s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Brokers {
 		bandwidth += float64(b.Hardware.NetworkBurst)
 	}
-	if offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio; offered > bandwidth {
+	offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
+	if offered > bandwidth {
 		i := strings.IndexAny(n.Text, "MG")
 		s.warn("rate_unit_suspect", n.Position,
 			"%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
@@ -96,7 +98,8 @@ func (s *resolver) warnAboutTraceStartTimes() {
 		if name == "" {
 			first, name = m, file.val
 		}
-		if offset := m.TimeOfDaySince(first); m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
+		offset := m.TimeOfDaySince(first)
+		if m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
 			s.warnCaveat("trace_starts_differ", file.node.Position,
 				"%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
 		}

@@ -31,7 +31,8 @@ func (s *resolver) warnAboutUnusedQuotas() {
 				"producer_byte_rate has no effect on group %s, which writes nothing; move it to the config of a producer", g.Name)
 		}
 	}
-	if limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.userQuotas[name]; return q.LimitsProducers() || q.LimitsConsumers() }); !used && limited >= 0 {
+	limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.userQuotas[name]; return q.LimitsProducers() || q.LimitsConsumers() })
+	if !used && limited >= 0 {
 		s.warnCaveat("quota_unused", s.file.users.node.Position,
 			"these quotas have no effect, because no producer or group refers to a user that has one; add user: %s to the clients of that user", s.userNames[limited])
 	}

@@ -166,7 +166,8 @@ func predictFullDisk(spec *scenario.Spec, cluster int) (full *scenario.Broker, a
 		if i >= 0 {
 			until = spec.Faults[i].At
 		}
-		if full, at = firstFullDisk(spec, cluster, &l, inflow, until); full != nil {
+		full, at = firstFullDisk(spec, cluster, &l, inflow, until)
+		if full != nil {
 			return full, max(from, at), moved
 		}
 		if i < 0 || spec.Faults[i].Kind == scenario.ReplaceBroker {

@@ -60,7 +60,8 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 			r.errorf(e.Position, "unknown key %s in %s; %s", quantity.Quote(e.Key), s.displayName, hint)
 			continue
 		}
-		if e.Value = f.emptyIfNull(e.Value); e.Value.Kind == emptyNode {
+		e.Value = f.emptyIfNull(e.Value)
+		if e.Value.Kind == emptyNode {
 			r.errorf(e.Value.Position, "%s has no value; add a value or remove the key", e.Key)
 			continue
 		}

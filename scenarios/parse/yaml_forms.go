@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -19,7 +19,8 @@ import (
 // shows each of them.
 func (f *mapField) decodeValue(r *parser, label string, n *node) {
 	before := len(r.problems)
-	if f.decoder.decode(r, label, n); len(r.problems) == before || r.hasTooManyProblems() || n.ImportedFrom != "" {
+	f.decoder.decode(r, label, n)
+	if len(r.problems) == before || r.hasTooManyProblems() || n.ImportedFrom != "" {
 		return
 	}
 	s := f.decoder.schema()
@@ -193,11 +194,13 @@ func examplesInDescription(description string) (examples []string) {
 	for i, c := range description {
 		switch c {
 		case '[', '{':
-			if depth++; depth == 1 {
+			depth++
+			if depth == 1 {
 				start = i
 			}
 		case ']', '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				examples = append(examples, description[start:i+1])
 			}
 		}

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // OverrideFlag parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
@@ -62,7 +62,8 @@ func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool
 // to expand a *, a count:, an import or a shorthand. The tree may then be partly changed.
 func ApplyToWrittenKey(root *yamltree.Node, o scenario.Override) (old, value *yamltree.Node) {
 	w := overrideWalker{parser: &parser{overrides: []scenario.Override{o}}, root: root, expandsNothing: true}
-	if value = w.apply(0); w.isDeferred || len(w.parser.problems) > 0 {
+	value = w.apply(0)
+	if w.isDeferred || len(w.parser.problems) > 0 {
 		return nil, nil
 	}
 	return w.replaced, value
@@ -246,7 +247,8 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	}
 	item, name := n.Items[f.index], path[:f.nameLength]
 	if f.copyNumber > 0 {
-		if w.isDeferred = !w.canChangeSingleCopy; w.isDeferred {
+		w.isDeferred = !w.canChangeSingleCopy
+		if w.isDeferred {
 			return
 		}
 		if count, err := strconv.Atoi(item.Use("count").Text); err != nil || f.copyNumber > count {
@@ -297,7 +299,8 @@ func matchListItem(n *node, path string) listItemMatch {
 		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.nameLength {
 			f.index, f.nameLength, f.copyNumber = i, len(name), 0
 		}
-		if number, length := matchCopyInOverridePath(path, name); number > 0 && length > f.nameLength && item.Use("count") != nil {
+		number, length := matchCopyInOverridePath(path, name)
+		if number > 0 && length > f.nameLength && item.Use("count") != nil {
 			f.index, f.nameLength, f.copyNumber = i, length, number
 		}
 	}

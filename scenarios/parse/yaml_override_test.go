@@ -71,7 +71,8 @@ func TestOverrideAddsTheProducerOfAForwardingGroup(t *testing.T) {
 func TestLaterOverridesBuildOnEarlierOnes(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, smallScenario, "producers.app.config={acks: 1}", "producers.app.config.linger.ms=7", "replications=3", "replications=4")
-	if c := s.Producers[0].Config; c.Acks != scenario.AcksLeader || c.Linger != 7*time.Millisecond || s.Replications != 4 {
+	c := s.Producers[0].Config
+	if c.Acks != scenario.AcksLeader || c.Linger != 7*time.Millisecond || s.Replications != 4 {
 		t.Errorf("config %+v, replications %d", c, s.Replications)
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // maxProblems limits how many problems are listed for one file. Up to maxStoredProblems are
@@ -168,7 +168,8 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 	}
 	p.Message = r.redactSecrets(p.Message)
 	if pos.OverridePath != "" {
-		if key, rest, found := strings.Cut(p.Message, ": "); found && strings.HasSuffix("."+pos.OverridePath, "."+key) {
+		key, rest, found := strings.Cut(p.Message, ": ")
+		if found && strings.HasSuffix("."+pos.OverridePath, "."+key) {
 			p.Message = rest // The path already ends with the key.
 		}
 		p = scenario.Problem{File: "--set " + pos.OverridePath, Message: p.Message}
@@ -182,7 +183,8 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 // errorForKey records err as a problem whose message starts with key.
 func (r *parser) errorForKey(pos position, key string, err error) {
 	before := len(r.problems)
-	if r.errorf(pos, "%s: %v", key, err); len(r.problems) > before {
+	r.errorf(pos, "%s: %v", key, err)
+	if len(r.problems) > before {
 		r.problems[before].Key = key
 	}
 }
@@ -198,7 +200,8 @@ func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 			pos.OverridePath = r.overrides[-p.Line-1].Path
 		}
 		before := len(r.problems)
-		if r.errorf(pos, "%s", p.Message); len(r.problems) > before {
+		r.errorf(pos, "%s", p.Message)
+		if len(r.problems) > before {
 			r.problems[before].Workaround = p.Workaround
 		}
 	}
@@ -286,7 +289,8 @@ func redactedLines(source string) []string {
 	key := regex.Cached(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
 	inSecret := false
 	for i, line := range lines {
-		if before, after, has := strings.Cut(line, diag.RedactedPlaceholder+`"`); has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
+		before, after, has := strings.Cut(line, diag.RedactedPlaceholder+`"`)
+		if has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
 			lines[i] = before + diag.RedactedPlaceholder
 		}
 		if match := key.FindStringSubmatch(line); match != nil {

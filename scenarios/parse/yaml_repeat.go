@@ -67,7 +67,8 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 				all = append(all, dst.val[i])
 				continue
 			}
-			if total += c.count.val; total > maxRepeatCount {
+			total += c.count.val
+			if total > maxRepeatCount {
 				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s", label, format.Int(int64(total)), format.Int(maxRepeatCount))
 				break
 			}

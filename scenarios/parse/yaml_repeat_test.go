@@ -81,7 +81,8 @@ func TestOverridesOfRepeatedEntries(t *testing.T) {
 	if a, b := s.Topics[5].Config.MinInsyncReplicas, s.Topics[6].Config.MinInsyncReplicas; a != 1 || b != 2 {
 		t.Errorf("min.insync.replicas %d, %d; want 1, 2", a, b)
 	}
-	if p := &s.Producers[30]; p.Topic != 30 || p.Rate.Shape != scenario.DiurnalRate || p.Rate.Peak != 1000 || s.Producers[29].Rate.Shape != scenario.ConstantRate {
+	p := &s.Producers[30]
+	if p.Topic != 30 || p.Rate.Shape != scenario.DiurnalRate || p.Rate.Peak != 1000 || s.Producers[29].Rate.Shape != scenario.ConstantRate {
 		t.Errorf("the last producer is %+v", p)
 	}
 	for _, set := range []string{

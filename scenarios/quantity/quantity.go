@@ -282,7 +282,8 @@ func CheckSeparators(text string) error {
 		return fmt.Errorf("has thousands separators; write %s", plain)
 	}
 	whole, rest, found := strings.Cut(text, ",")
-	if fraction, _ := CutLeadingNumber(rest); found && whole != "" && strings.Trim(whole, "0123456789") == "" && fraction != "" && !strings.Contains(rest, ",") {
+	fraction, _ := CutLeadingNumber(rest)
+	if found && whole != "" && strings.Trim(whole, "0123456789") == "" && fraction != "" && !strings.Contains(rest, ",") {
 		if len(fraction) == 3 && whole != "0" {
 			return fmt.Errorf("has thousands separators; write %s", whole+rest)
 		}
@@ -392,7 +393,8 @@ func DecodeRate(text string) (float64, error) {
 		return 0, errors.New("is too high; the maximum is 1G/s")
 	}
 	if err != nil {
-		if interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text)); durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
+		interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text))
+		if durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
 			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s", text, format.RoundedDecimal(1e9/interval))
 		}
 	}

@@ -38,7 +38,8 @@ func (s *Spec) IsCleaned(topic int) bool {
 func (s *Spec) PossibleInflows(topic int) []TopicInflow {
 	inflows := s.TopicInflows(topic)
 	for i := range s.Producers {
-		if p := &s.Producers[i]; (p.Standby != nil || len(s.Clusters) > 1) && s.TopicsReceivingRecords(func(k int) bool { return k == i })[topic] {
+		p := &s.Producers[i]
+		if (p.Standby != nil || len(s.Clusters) > 1) && s.TopicsReceivingRecords(func(k int) bool { return k == i })[topic] {
 			inflows = append(inflows, TopicInflow{p, 0, float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}

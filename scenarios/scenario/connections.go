@@ -139,7 +139,8 @@ func (s *Spec) ConnectionLoads() (loads []ConnectionLoad) {
 				peaks[reached] += bytes / float64(len(p.TopicIndexes()))
 			}
 		}
-		if cluster := s.Topics[p.Topic].Cluster; !s.PublishesRemotely(p) {
+		cluster := s.Topics[p.Topic].Cluster
+		if !s.PublishesRemotely(p) {
 			c := &s.Clusters[cluster]
 			connections := max(1, p.Instances*min(partitions, len(c.InitialBrokers())))
 			loads = append(loads, ConnectionLoad{cluster, p, nil, bytes / float64(connections), c.Windows().Produce(&p.Config), c.MedianRTT()})

@@ -72,7 +72,8 @@ func (s *Spec) standbyTopics(topics []int, cluster int, isNamed bool) (counterpa
 func (s *Spec) firstSwitchOf(group int) int {
 	first := -1
 	for i := range s.Faults {
-		if f := &s.Faults[i]; f.Kind == GroupSwitchToMirror && f.Target.Group == group && (first < 0 || f.At < s.Faults[first].At) {
+		f := &s.Faults[i]
+		if f.Kind == GroupSwitchToMirror && f.Target.Group == group && (first < 0 || f.At < s.Faults[first].At) {
 			first = i
 		}
 	}
@@ -118,7 +119,8 @@ func (s *Spec) MirrorCandidates(topic, cluster int) (groups []int) {
 		if s.IsMirrorMaker(g) {
 			rank += 2
 		}
-		if name := s.Topics[*g.Forward].Name; name == source.Name || name == s.Clusters[source.Cluster].Name+"."+source.Name {
+		name := s.Topics[*g.Forward].Name
+		if name == source.Name || name == s.Clusters[source.Cluster].Name+"."+source.Name {
 			rank++
 		}
 		if rank > best {

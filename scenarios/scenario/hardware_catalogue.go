@@ -110,7 +110,8 @@ func (m *catalogMachine) defaultVolume() (throughput unit.ByteRate, pricePerHour
 			IOPSPerGiB float64 `yaml:"iops_per_gib"`
 		}
 		decodeCatalogEntry(entry, &v)
-		if throughput = mustParseCatalogRate(v.Throughput); v.IOPSPerGiB > 0 {
+		throughput = mustParseCatalogRate(v.Throughput)
+		if v.IOPSPerGiB > 0 {
 			throughput = min(throughput, unit.ByteRate(v.IOPSPerGiB*sizeInGiB*bytesPerOperation))
 		}
 		return throughput, sizeInGiB * v.Price / (30 * 24)

@@ -69,7 +69,8 @@ func (s *Spec) TLSShare(cluster int) float64 {
 		if s.Topics[topic].Cluster != cluster {
 			return
 		}
-		if all += bytes; isEncrypted {
+		all += bytes
+		if isEncrypted {
 			encrypted += bytes
 		}
 	}

@@ -193,7 +193,8 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 				latency.name, latency.P99, latency.name, latency.Median)
 		}
 	}
-	if noGC := (h.GCEvery == Latency{} && h.GCPause == Latency{}); !noGC && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
+	noGC := (h.GCEvery == Latency{} && h.GCPause == Latency{})
+	if !noGC && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
 		addConflict([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) depend on each other; set both, or neither for a broker without GC pauses",
 			h.GCEvery.Median, h.GCPause.Median)
 	}

@@ -51,7 +51,8 @@ func withEstimatedDelays(h Hardware, base *Hardware) *Hardware {
 		if l.Median != inherited.Median {
 			return
 		}
-		if l.Median = median; l.P99 == inherited.P99 {
+		l.Median = median
+		if l.P99 == inherited.P99 {
 			l.P99 = p99
 		}
 	}

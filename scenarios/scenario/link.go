@@ -33,7 +33,8 @@ type SocketBuffers struct{ Send, Receive unit.Bytes }
 
 // LinkBetween returns the link between two clusters, or nil if there is none.
 func (s *Spec) LinkBetween(a, b int) *Link {
-	if i := slices.IndexFunc(s.Links, func(l Link) bool { return l.Between == [2]int{min(a, b), max(a, b)} }); i >= 0 {
+	i := slices.IndexFunc(s.Links, func(l Link) bool { return l.Between == [2]int{min(a, b), max(a, b)} })
+	if i >= 0 {
 		return &s.Links[i]
 	}
 	return nil
@@ -91,7 +92,8 @@ func (s *Spec) TopicsReachedFrom(topics ...int) []int {
 	reached := slices.Clone(topics)
 	for i := 0; i < len(reached); i++ {
 		for k := range s.Groups {
-			if g := &s.Groups[k]; g.Forward != nil && slices.Contains(g.Topics, reached[i]) && !slices.Contains(reached, *g.Forward) {
+			g := &s.Groups[k]
+			if g.Forward != nil && slices.Contains(g.Topics, reached[i]) && !slices.Contains(reached, *g.Forward) {
 				reached = append(reached, *g.Forward)
 			}
 		}

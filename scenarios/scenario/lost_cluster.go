@@ -35,7 +35,8 @@ func (s *Spec) ClusterLostAt(cluster int) (at time.Duration) {
 	for b := 0; b < len(brokers) && at != Forever; b++ {
 		downAt := Forever
 		for i := range s.Faults {
-			if f := &s.Faults[i]; f.Target.Cluster == cluster && f.Target.alwaysIncludes(&brokers[b]) && f.stopsServersPermanently() {
+			f := &s.Faults[i]
+			if f.Target.Cluster == cluster && f.Target.alwaysIncludes(&brokers[b]) && f.stopsServersPermanently() {
 				downAt = min(downAt, f.At)
 			}
 		}
@@ -96,7 +97,8 @@ func (s *Spec) strandedAt(group int) (at time.Duration, cluster int) {
 	if !moves {
 		last = Failover{Cluster: g.Cluster, Forward: g.Forward}
 	}
-	if cluster = last.Cluster; last.Forward != nil && s.ClusterLostAt(s.Topics[*last.Forward].Cluster) < s.ClusterLostAt(cluster) {
+	cluster = last.Cluster
+	if last.Forward != nil && s.ClusterLostAt(s.Topics[*last.Forward].Cluster) < s.ClusterLostAt(cluster) {
 		cluster = s.Topics[*last.Forward].Cluster
 	}
 	return s.ClusterLostAt(cluster), cluster

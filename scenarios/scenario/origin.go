@@ -66,7 +66,8 @@ func (s *Spec) sourceInComment(number int) string {
 		return ""
 	}
 	for line := range strings.Lines(s.Text) {
-		if number--; number == 0 {
+		number--
+		if number == 0 {
 			_, location, _ := strings.Cut(line, SourceComment)
 			return strings.TrimSpace(location)
 		}

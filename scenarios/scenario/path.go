@@ -125,7 +125,8 @@ func (graph stepGraph) walkFrom(producer Step, topics []int) (sources stepGraph,
 	sources = stepGraph{}
 	var visit func(from, step Step)
 	visit = func(from, step Step) {
-		if sources[step] = append(sources[step], from); len(sources[step]) > 1 {
+		sources[step] = append(sources[step], from)
+		if len(sources[step]) > 1 {
 			return
 		}
 		if step.Kind == GroupStep && !slices.ContainsFunc(graph[step], func(topic Step) bool { return len(graph[topic]) > 0 }) {

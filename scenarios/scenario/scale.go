@@ -50,7 +50,8 @@ func (s *Spec) AffordableRuns() int {
 
 // expectedIncidents returns how often a fault takes brokers down in a run.
 func (s *Spec) expectedIncidents(f *Fault) float64 {
-	if traits := f.Kind.Traits(); traits.Scope != AffectsBrokers || !traits.StopsTarget || f.Target.Kind == TargetGroupMember {
+	traits := f.Kind.Traits()
+	if traits.Scope != AffectsBrokers || !traits.StopsTarget || f.Target.Kind == TargetGroupMember {
 		return 0
 	}
 	count := 0.0

@@ -71,7 +71,8 @@ func (s *Spec) ProducersReaching(group *Group) (producers []int) {
 	topics := s.TopicsReaching(group)
 	isRead := func(topic int) bool { return slices.Contains(topics, topic) }
 	for i := range s.Producers {
-		if p := &s.Producers[i]; slices.ContainsFunc(p.TopicIndexes(), isRead) || p.Standby != nil && isRead(p.Standby.Topic) {
+		p := &s.Producers[i]
+		if slices.ContainsFunc(p.TopicIndexes(), isRead) || p.Standby != nil && isRead(p.Standby.Topic) {
 			producers = append(producers, i)
 		}
 	}

@@ -230,7 +230,8 @@ func (o *settingsOwner) simulatedValue(w *Setting, rules []kafkaconfig.SettingRu
 	if !o.client.HasOwnNames() || rule.Get == nil {
 		return w.Value
 	}
-	if asWritten, _ := kafkaconfig.FindRule(o.client.Rules(o.scope), w.Name); asWritten.Set(w.Value) != nil || asWritten.Get() == rule.Get() {
+	asWritten, _ := kafkaconfig.FindRule(o.client.Rules(o.scope), w.Name)
+	if asWritten.Set(w.Value) != nil || asWritten.Get() == rule.Get() {
 		return w.Value
 	}
 	return rule.Get()
@@ -291,7 +292,8 @@ func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool)
 			case !seen[w] && w.Status == kafkaconfig.Modelled:
 				seen[w], hasImportedFiles = true, hasImportedFiles || w.ImportLocation != ""
 				source := s.settingSourceFile(&w)
-				if count[source]++; count[source] == 1 {
+				count[source]++
+				if count[source] == 1 {
 					sources = append(sources, source)
 				}
 			}
@@ -319,7 +321,8 @@ func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool)
 
 // TrimPositionSuffix removes the last :NUMBER from a location such as FILE:LINE.
 func TrimPositionSuffix(location string) string {
-	if i := strings.LastIndexByte(location, ':'); i > 0 && i < len(location)-1 && strings.Trim(location[i+1:], "0123456789") == "" {
+	i := strings.LastIndexByte(location, ':')
+	if i > 0 && i < len(location)-1 && strings.Trim(location[i+1:], "0123456789") == "" {
 		return location[:i]
 	}
 	return location

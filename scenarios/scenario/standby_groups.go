@@ -34,7 +34,8 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 		all, out.Groups = append(all, x), append(out.Groups, s.groupOnStandby(&failover))
 		for i := range out.Faults {
 			later := &out.Faults[i]
-			if t := &later.Target; i != x.Fault && later.At >= x.ResumeAt && t.Kind == TargetGroupMember && t.Group == x.Group {
+			t := &later.Target
+			if i != x.Fault && later.At >= x.ResumeAt && t.Kind == TargetGroupMember && t.Group == x.Group {
 				t.Group, t.Cluster = x.Index, x.Cluster
 			}
 		}
@@ -52,7 +53,8 @@ func (s *Spec) groupOnStandby(x *Failover) Group {
 	} else if g.Location != nil {
 		g.Location = &Location{Cluster: x.Cluster}
 	}
-	if racks := s.Clusters[x.Cluster].Racks(); len(g.Zones) > 0 {
+	racks := s.Clusters[x.Cluster].Racks()
+	if len(g.Zones) > 0 {
 		g.Zones = racks[:min(len(racks), len(g.Zones))]
 	}
 	if g.Writer != nil {
@@ -70,7 +72,8 @@ func (s *Spec) groupOnStandby(x *Failover) Group {
 	if g.State != nil && g.State.Changelog != nil {
 		changelog, _ := s.Counterpart(*g.State.Changelog, x.Cluster)
 		g.State = new(*g.State)
-		if g.State.Changelog = nil; changelog >= 0 {
+		g.State.Changelog = nil
+		if changelog >= 0 {
 			g.State.Changelog = &changelog
 		}
 	}

@@ -37,7 +37,8 @@ func (s *Spec) Tenants() []Tenant {
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		if union(g.Topics, &g.Config.Quota); g.Forward != nil {
+		union(g.Topics, &g.Config.Quota)
+		if g.Forward != nil {
 			union([]int{g.Topics[0], *g.Forward}, &Quota{})
 		}
 	}

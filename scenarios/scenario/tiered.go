@@ -44,7 +44,8 @@ func (s *Spec) IsEverTiered(topic int) bool {
 	config := s.Topics[topic].Config
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Kind == ConfigChange && f.Topic == topic {
-			if f.ApplyConfigChange(&config); config.IsTiered() {
+			f.ApplyConfigChange(&config)
+			if config.IsTiered() {
 				return true
 			}
 		}
@@ -63,7 +64,8 @@ func (f *Fault) ApplyConfigChange(config *TopicConfig) {
 // faults count only after they have been sampled.
 func (s *Spec) IsObjectStoreDown(cluster int, at time.Duration) bool {
 	for i := range s.Faults {
-		if f := &s.Faults[i]; f.Kind == ObjectStoreOutage && f.Process == nil && f.Target.Cluster == cluster && at >= f.At && at-f.At < f.Duration {
+		f := &s.Faults[i]
+		if f.Kind == ObjectStoreOutage && f.Process == nil && f.Target.Cluster == cluster && at >= f.At && at-f.At < f.Duration {
 			return true
 		}
 	}

@@ -97,7 +97,8 @@ func (t *Topic) IsRecordTooLarge(p *Producer, record unit.Bytes) bool {
 func (s *Spec) TopicsReceivingRecords(hasRecords func(producer int) bool) []bool {
 	written := make([]bool, len(s.Topics))
 	for i := range s.Producers {
-		if p := &s.Producers[i]; hasRecords(i) {
+		p := &s.Producers[i]
+		if hasRecords(i) {
 			for _, t := range s.TopicsWrittenBy(p) {
 				written[t] = true
 			}

@@ -36,7 +36,8 @@ func TimeOnDay(at time.Duration) string {
 // TimeOfDay formats a time since the first midnight to the minute, as in "07:20", "24:00" or
 // "day 2, 01:06".
 func TimeOfDay(at time.Duration) string {
-	if at = at.Round(time.Minute); at == day {
+	at = at.Round(time.Minute)
+	if at == day {
 		return "24:00"
 	}
 	return dayPrefix(at) + hoursAndMinutes(at%day)

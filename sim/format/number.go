@@ -42,7 +42,8 @@ func RoundedNumber(v float64) string {
 
 // RoundedCount formats a count with two significant digits, such as "2,800" or "5.5 million".
 func RoundedCount(n float64) string {
-	switch n = RoundSignificant(n, 2); {
+	n = RoundSignificant(n, 2)
+	switch {
 	case n >= 1e9:
 		return Number(n/1e9) + " billion"
 	case n >= 1e6:

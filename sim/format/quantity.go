@@ -58,7 +58,8 @@ func ApproximateQuantity(value float64, unit string) string {
 	if unit != "records" && unit != "requests" || math.IsInf(value, 0) {
 		return roundedInDisplayUnit(value, unit, 2)
 	}
-	switch value = RoundSignificant(value, 2); {
+	value = RoundSignificant(value, 2)
+	switch {
 	case value >= 1e6:
 		return RoundedCount(value)
 	case value >= 1:

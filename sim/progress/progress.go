@@ -109,7 +109,8 @@ func Report(ctx context.Context, fraction float64) {
 	defer t.mutex.Unlock()
 	for gain := fraction - t.done; t != nil && gain > 0; t = t.parent {
 		gain = min(gain, 1-t.done)
-		if t.done += gain; t == t.current {
+		t.done += gain
+		if t == t.current {
 			t.observe(t.phase, t.done)
 		}
 		gain *= t.share

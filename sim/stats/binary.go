@@ -69,7 +69,8 @@ func (s *Sketch) isConsistentWithPackedBuckets(packed []byte) bool {
 		packed = packed[n+m:]
 		next += skipped + 1
 		var carry uint64
-		if count, carry = bits.Add64(count, weight, 0); carry != 0 || next > last+1 {
+		count, carry = bits.Add64(count, weight, 0)
+		if carry != 0 || next > last+1 {
 			return false
 		}
 	}

@@ -244,11 +244,13 @@ func (s *Sketch) Quantiles(qs []float64) []float64 {
 	for c := range s.nonEmptyBuckets() {
 		weight := float64(c.weight)
 		for len(out) < len(qs) && below+weight >= target {
-			if target = quantileRank(qs[len(out)], n); below+weight < target {
+			target = quantileRank(qs[len(out)], n)
+			if below+weight < target {
 				break
 			}
 			value := float64(s.min)
-			if b := s.bucketOf(c); target > 0 {
+			b := s.bucketOf(c)
+			if target > 0 {
 				value = float64(b.Low) + float64((target-below)/weight*float64(b.High-b.Low))
 			}
 			out = append(out, value)

@@ -63,7 +63,8 @@ func TestBucketsCoverAllValues(t *testing.T) {
 			break
 		}
 		want = high + 1
-		if column++; column == bucketsPerPowerOfTwo {
+		column++
+		if column == bucketsPerPowerOfTwo {
 			row, column = row+1, 0
 		}
 	}
@@ -186,7 +187,8 @@ func TestCompactCopyIsIndependentAndSmall(t *testing.T) {
 	}
 	// The copy must fit in 8 KiB, because the sketch has about 2,000 non-empty buckets of two to
 	// four bytes each.
-	if size := int(unsafe.Sizeof(*c)) + cap(c.packedBuckets); size > 8192 || cap(c.packedBuckets) != len(c.packedBuckets) {
+	size := int(unsafe.Sizeof(*c)) + cap(c.packedBuckets)
+	if size > 8192 || cap(c.packedBuckets) != len(c.packedBuckets) {
 		t.Errorf("a compact sketch takes %d bytes", size)
 	}
 	c.Add(1, 1)

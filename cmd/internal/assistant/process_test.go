@@ -56,7 +56,8 @@ func TestWaitForASlotCountsAgainstTheTimeLimit(t *testing.T) {
 				<-ctx.Done() // No process starts after the limit.
 				return Call{}
 			})
-			if took := time.Since(start); took != s.TimeLimit || remaining != want.remaining || err == nil || !strings.Contains(err.Error(), want.message) {
+			took := time.Since(start)
+			if took != s.TimeLimit || remaining != want.remaining || err == nil || !strings.Contains(err.Error(), want.message) {
 				t.Errorf("busy for %v: got %v after %v, with %v to run; want %v at the limit", busyFor, err, took, remaining, want)
 			}
 		})

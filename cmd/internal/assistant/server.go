@@ -59,7 +59,8 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 	addTool(s, m, "audit", auditDescription, s.audit)
 	addTool(s, m, "plan", planDescription, s.plan)
 	addTool(s, m, "lookup", lookupDescription, s.lookup)
-	if err := m.Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(stdin), Writer: nopCloser{stdout}}); ctx.Err() == nil {
+	err := m.Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(stdin), Writer: nopCloser{stdout}})
+	if ctx.Err() == nil {
 		return err
 	}
 	return nil

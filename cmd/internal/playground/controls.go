@@ -29,7 +29,8 @@ func (p *panel) spellSetting(c *kafkaconfig.ClientCatalog, name, value string) (
 // must be bound to its config.
 func (p *panel) addSettings(c *kafkaconfig.ClientCatalog, rules []kafkaconfig.SettingRule, names ...string) {
 	for _, name := range names {
-		if rule, _ := kafkaconfig.FindRule(rules, name); c.IsModelled(name) && rule.Get() != kafkaconfig.JavaLongMaxText {
+		rule, _ := kafkaconfig.FindRule(rules, name)
+		if c.IsModelled(name) && rule.Get() != kafkaconfig.JavaLongMaxText {
 			written, value := p.spellSetting(c, name, rule.Get())
 			p.addText(written, "config."+written, value)
 		}

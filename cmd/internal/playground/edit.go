@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -43,7 +43,8 @@ func (s *Server) applyEdit(text string, e edit) (changed string, err error) {
 	for _, o := range e.Set {
 		overrides = append(overrides, scenario.Override(o))
 	}
-	if changed = text; overrides != nil {
+	changed = text
+	if overrides != nil {
 		changed, err = rewrite.Set(changed, overrides, s.readFile)
 	}
 	if err == nil && e.Remove != "" {

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -34,7 +34,8 @@ func TestTokenHostAndOriginAreChecked(t *testing.T) {
 			method, path, _ := strings.Cut(strings.Replace(route, "*", c.token, 1), " ")
 			w, r := httptest.NewRecorder(), httptest.NewRequest(method, "http://"+c.host+path, strings.NewReader("{}"))
 			r.Header.Set("Origin", c.origin)
-			if s.ServeHTTP(w, r); w.Code != c.want {
+			s.ServeHTTP(w, r)
+			if w.Code != c.want {
 				t.Errorf("%s with %+v: status %d", route, c, w.Code)
 			}
 		}
@@ -82,7 +83,8 @@ func TestSecretsAreNotSent(t *testing.T) {
 			t.Errorf("%s does not contain the redacted setting", path)
 		}
 	}
-	if e := post(t, s, request{Text: newCatalog(&config).Served.Text, Edits: []edit{setEdit("producers.app.rate", "1/s")}}); e.Done == nil || e.Scenario.Rejection != "" {
+	e := post(t, s, request{Text: newCatalog(&config).Served.Text, Edits: []edit{setEdit("producers.app.rate", "1/s")}})
+	if e.Done == nil || e.Scenario.Rejection != "" {
 		t.Errorf("the redacted scenario cannot be edited and run: %+v", e.Scenario)
 	}
 }
@@ -111,11 +113,13 @@ func TestRunsAreLimitedInNumberAndTime(t *testing.T) {
 		for range maxConcurrentRuns + 2 {
 			go call(ctx, s, http.MethodPost, "/run", request{Text: healthyScenario})
 		}
-		if synctest.Wait(); running.Load() != maxConcurrentRuns {
+		synctest.Wait()
+		if running.Load() != maxConcurrentRuns {
 			t.Errorf("%d runs at once", running.Load())
 		}
 		cancel()
-		if synctest.Wait(); running.Load() != 0 {
+		synctest.Wait()
+		if running.Load() != 0 {
 			t.Errorf("%d runs continue after their clients left", running.Load())
 		}
 		e := post(t, s, request{Text: healthyScenario})

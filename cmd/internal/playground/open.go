@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -89,7 +89,8 @@ func (s *Server) importManifest(file openedFile) (openedView, error) {
 	defer s.opened.mutex.Unlock()
 	file = openedFile{path.Base(file.Name), textfile.Decode([]byte(file.Text))}
 	imported := file.Name
-	if file.Name = s.uniqueName(file); file.Name != imported {
+	file.Name = s.uniqueName(file)
+	if file.Name != imported {
 		imported += " as " + file.Name + ", because another file has its name"
 	}
 	found := inventory.Read([]inventory.File{{Path: file.Name, Text: file.Text, IsNamed: true}})

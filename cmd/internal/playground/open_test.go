@@ -41,7 +41,8 @@ func TestOpenedManifestIsImported(t *testing.T) {
 
 func TestManifestWithoutOneClusterIsRejected(t *testing.T) {
 	for _, text := range []string{"apiVersion: v1\nkind: Namespace\n", manifest + "---\n" + strings.ReplaceAll(manifest, "shop", "other")} {
-		if got := call(t.Context(), New(testConfig()), http.MethodPost, "/open", openedFile{"a.yaml", text}); got.Code != http.StatusUnprocessableEntity {
+		got := call(t.Context(), New(testConfig()), http.MethodPost, "/open", openedFile{"a.yaml", text})
+		if got.Code != http.StatusUnprocessableEntity {
 			t.Errorf("status %d: %s", got.Code, got.Body)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A panel holds the controls of one part of a scenario, such as a topic.
@@ -53,7 +53,8 @@ func buildPanels(spec *scenario.Spec) (panels []panel) {
 	add := func(kind, list, name, cluster string, fill func(*panel)) {
 		p := newEntryPanel(root, list, name, cluster)
 		isDerived := p.written == nil && list != "topics" // such as the producer of a service
-		if p.Kind = kind; !seen[p.prefix] && !isDerived {
+		p.Kind = kind
+		if !seen[p.prefix] && !isDerived {
 			fill(&p)
 			panels, seen[p.prefix] = append(panels, p), true
 		}

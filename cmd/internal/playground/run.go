@@ -65,7 +65,8 @@ func (s *Server) runWhenFree(ctx context.Context, req *request, out *stream) err
 		return ctx.Err()
 	}
 	spec, view := s.prepare(ctx, req)
-	if out.send(event{Scenario: view}); spec == nil {
+	out.send(event{Scenario: view})
+	if spec == nil {
 		return nil
 	}
 	return s.run(ctx, spec, req.Previous, out)
@@ -92,7 +93,8 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 			return cmp.Or(ctx.Err(), err)
 		}
 		stored = storedResult{id, replayer.Results, true}
-		if s.cache.add(stored); stored.set.Cause != nil || len(stored.set.Waits) > 0 {
+		s.cache.add(stored)
+		if stored.set.Cause != nil || len(stored.set.Waits) > 0 {
 			out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
 		}
 	}

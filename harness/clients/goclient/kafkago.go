@@ -41,7 +41,8 @@ func newKafkaGoProducer(ctx context.Context, s settings, topic string, j *journa
 	}
 	for client := (&kafka.Client{Addr: w.Addr, Transport: transport}); ctx.Err() == nil; {
 		_, err := client.Metadata(ctx, &kafka.MetadataRequest{Topics: []string{topic}})
-		if backOff(ctx, err); err == nil {
+		backOff(ctx, err)
+		if err == nil {
 			break
 		}
 	}

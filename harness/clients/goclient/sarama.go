@@ -25,7 +25,8 @@ func connectSarama(ctx context.Context, s settings, config *sarama.Config) (sara
 	}
 	for {
 		client, err := sarama.NewClient(s.brokers(), config)
-		if backOff(ctx, err); err == nil || ctx.Err() != nil {
+		backOff(ctx, err)
+		if err == nil || ctx.Err() != nil {
 			return client, err
 		}
 	}

@@ -32,7 +32,8 @@ func (s settings) applyTo(config any, constants map[string]any) error {
 			for field.Kind() == reflect.Pointer || field.Kind() == reflect.Interface {
 				field = field.Elem()
 			}
-			if field = field.FieldByName(part); !field.IsValid() {
+			field = field.FieldByName(part)
+			if !field.IsValid() {
 				return fmt.Errorf("%T has no field %s", config, name)
 			}
 		}

@@ -130,7 +130,8 @@ func Nearness(a, b string) (n int) {
 	for moreA, moreB := true, true; moreA && moreB; n++ {
 		var first, second string
 		first, a, moreA = strings.Cut(a, "/")
-		if second, b, moreB = strings.Cut(b, "/"); first != second {
+		second, b, moreB = strings.Cut(b, "/")
+		if first != second {
 			break
 		}
 	}

@@ -33,7 +33,8 @@ func TestWeakValuesAreFoundInAnySyntax(t *testing.T) {
 
 func TestNearnessCountsWholeElements(t *testing.T) {
 	t.Parallel()
-	if got := []int{Nearness("a/prod/x", "a/prod-eu/x"), Nearness("a/b", "a/b/c"), Nearness("a/b", "a/b")}; !slices.Equal(got, []int{1, 2, 2}) {
+	got := []int{Nearness("a/prod/x", "a/prod-eu/x"), Nearness("a/b", "a/b/c"), Nearness("a/b", "a/b")}
+	if !slices.Equal(got, []int{1, 2, 2}) {
 		t.Errorf("got %v, want [1 2 2]", got)
 	}
 }

@@ -69,7 +69,8 @@ func Settings(text string) (all []Setting) {
 	for line := range strings.Lines(text) {
 		start := offset
 		number, offset = number+1, offset+len(line)
-		if line = comments.strip(line); hasSettingWord(line) {
+		line = comments.strip(line)
+		if hasSettingWord(line) {
 			all = appendSettings(all, text[start:], len(line), number)
 		}
 	}
@@ -195,7 +196,8 @@ func (c *commentState) strip(line string) string {
 			c.closer, c.isComment = quotes, false
 		}
 	} else if strings.Contains(line, c.closer) {
-		if c.closer = ""; c.isComment {
+		c.closer = ""
+		if c.isComment {
 			return ""
 		}
 	}

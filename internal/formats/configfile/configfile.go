@@ -55,7 +55,8 @@ func overrideInOrder(lists ...[]Property) []Property {
 	type key struct{ name, profile string }
 	lastList, count := map[key]int{}, 0
 	for i, list := range lists {
-		if count += len(list); i == 0 {
+		count += len(list)
+		if i == 0 {
 			continue
 		}
 		for _, p := range list {
@@ -122,7 +123,8 @@ func limitProperties(all []Property) ([]Property, error) {
 func IsYAML(name, text string) bool {
 	first := ""
 	for line := range strings.Lines(text) {
-		if first = strings.TrimSpace(line); first != "" && first[0] != '#' && first[0] != '!' {
+		first = strings.TrimSpace(line)
+		if first != "" && first[0] != '#' && first[0] != '!' {
 			break
 		}
 	}

@@ -3,8 +3,8 @@ package configfile
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // An Expander replaces the placeholders of one syntax in a single pass.
@@ -26,7 +26,8 @@ func (e *Expander) Expand(p Property) Property {
 		if !ok {
 			return match
 		}
-		if e.Budget -= len(value.Value); e.Budget < 0 {
+		e.Budget -= len(value.Value)
+		if e.Budget < 0 {
 			return "${" + value.Name + "}"
 		}
 		if match == strings.TrimSpace(whole) && value.File != "" {
@@ -44,7 +45,8 @@ func (e *Expander) ExpandText(text string) string { return e.Expand(Property{Val
 func (e *Expander) ExpandTree(root *yamltree.Node) *yamltree.Node {
 	return root.Transformed(func(n *yamltree.Node) {
 		p := e.Expand(Property{Value: n.Text})
-		if n.Text = p.Value; p.File != "" {
+		n.Text = p.Value
+		if p.File != "" {
 			n.File, n.Line, n.IsBlock = p.File, p.Line, false
 		}
 	})

@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // Flatten returns the values below n as properties with dotted names. An environment variable keeps
@@ -100,7 +100,8 @@ func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 
 func (f *flattener) visitScalar(name, key string, n *yamltree.Node) {
 	p := PropertyOf(n, name)
-	if p.IsUnreadFile = isEmbeddedFile(key, n); p.IsUnreadFile && f.depth < maxEmbeddingDepth && f.remaining.spend(strings.Count(n.Text, "\n"), len(n.Text)) {
+	p.IsUnreadFile = isEmbeddedFile(key, n)
+	if p.IsUnreadFile && f.depth < maxEmbeddingDepth && f.remaining.spend(strings.Count(n.Text, "\n"), len(n.Text)) {
 		if embedded, err := readScalarAsFile(n, key, f.remaining, f.depth+1); err == nil {
 			f.properties = append(f.properties, embedded...)
 			return
@@ -170,7 +171,8 @@ func Interpolate(text string, variables []Property) string {
 		return text
 	}
 	expander := Expander{Pattern: `\$(\w+)|\$\{(\w+)(:?[-?])?([^{}]*)\}`, Budget: MaxSubstitutedBytes, Lookup: func(match []string) (Property, bool) {
-		if variable, found := Find(variables, match[1]+match[2]); found && variable.Value != "" && !diag.ContainsSecretSettingName(variable.Name) {
+		variable, found := Find(variables, match[1]+match[2])
+		if found && variable.Value != "" && !diag.ContainsSecretSettingName(variable.Name) {
 			return variable, true
 		}
 		return Property{Name: match[2], Value: "${" + match[2] + ":" + match[4] + "}"}, strings.HasSuffix(match[3], "-")
@@ -193,7 +195,8 @@ func ExpandPlaceholders(text string, lookup func(name string) (string, bool)) (e
 			break
 		}
 		value, found := lookup(parts[1])
-		if inserted += len(value); inserted > MaxSubstitutedBytes {
+		inserted += len(value)
+		if inserted > MaxSubstitutedBytes {
 			return text, false
 		}
 		if !found || strings.Contains(value, "${"+parts[1]) {

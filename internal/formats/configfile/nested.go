@@ -71,7 +71,8 @@ func (r *nestedReader) read(token string) {
 func (r *nestedReader) finish() {
 	p := Property{Name: r.prefixes[len(r.prefixes)-1] + r.key, Value: strings.TrimSuffix(strings.Join(r.words, ""), ","), Location: Location{r.at.File, r.keyLine}}
 	hasValue := r.key != "" && len(r.words) > 0
-	if r.key, r.words, r.lists = "", nil, 0; !hasValue {
+	r.key, r.words, r.lists = "", nil, 0
+	if !hasValue {
 		return
 	}
 	i, isKnown := r.indexes[p.Name]

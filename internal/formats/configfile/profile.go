@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // assignProfiles sets the profile of the properties of one document. Spring selects it for the whole
@@ -15,7 +15,8 @@ import (
 func assignProfiles(document []Property) []Property {
 	profile := ""
 	for _, p := range document {
-		if name := strings.ToLower(strings.ReplaceAll(p.Name, "-", "")); name == "spring.config.activate.onprofile" || name == "spring.profiles" {
+		name := strings.ToLower(strings.ReplaceAll(p.Name, "-", ""))
+		if name == "spring.config.activate.onprofile" || name == "spring.profiles" {
 			profile = p.Value
 		}
 	}
@@ -40,7 +41,8 @@ func ProfileOfFile(name string) (profile string, ok bool) {
 		return strings.TrimPrefix(stem, "default"), true
 	}
 	for _, prefix := range []string{"application-", "bootstrap-", "appsettings."} {
-		if profile, found := strings.CutPrefix(stem+prefix[len(prefix)-1:], prefix); found && slices.Contains([]string{".yml", ".yaml", ".properties", ".json"}, extension) {
+		profile, found := strings.CutPrefix(stem+prefix[len(prefix)-1:], prefix)
+		if found && slices.Contains([]string{".yml", ".yaml", ".properties", ".json"}, extension) {
 			return strings.TrimRight(profile, "-."), true
 		}
 	}

@@ -28,17 +28,20 @@ func ReadProperties(text string, start Location) ([]Property, error) {
 		var parts []string
 		for hasLineContinuation(text) {
 			parts, text = append(parts, text[:len(text)-1]), ""
-			if i++; i < len(lines) {
+			i++
+			if i < len(lines) {
 				text = strings.TrimLeft(lines[i], " \t\f")
 			}
 		}
 		text = strings.Join(parts, "") + text
 		exported := exportPrefix.FindString(text)
 		p := splitProperty(text[len(exported):])
-		if p.Location = (Location{start.File, line}); exported != "" || IsEnvVarName(p.Name) {
+		p.Location = (Location{start.File, line})
+		if exported != "" || IsEnvVarName(p.Name) {
 			p.Value = unquoteEnvValue(p.Value)
 		}
-		if all, lastLine[p.Name] = append(all, p), line; len(lastLine) > maxPropertiesPerDocument {
+		all, lastLine[p.Name] = append(all, p), line
+		if len(lastLine) > maxPropertiesPerDocument {
 			return nil, fmt.Errorf("line %d: too many settings; the maximum is %d", line, maxPropertiesPerDocument)
 		}
 	}

@@ -66,7 +66,8 @@ func (c *Client) HasFramework() bool { return c.framework.name != "" }
 // FrameworkDefaults returns the settings that a framework gives the library's producers or consumers.
 func (c *Client) FrameworkDefaults(scope kafkaconfig.SettingScope) (settings []kafkaconfig.Setting) {
 	for pair := range strings.FieldsSeq(c.framework.defaults) {
-		if name, value, _ := strings.Cut(pair, "="); scope.DefinesSetting(name) || c.Library.Catalog(scope, kafkaconfig.LibraryVersion{}).IsModelled(name) {
+		name, value, _ := strings.Cut(pair, "=")
+		if scope.DefinesSetting(name) || c.Library.Catalog(scope, kafkaconfig.LibraryVersion{}).IsModelled(name) {
 			settings = append(settings, kafkaconfig.Setting{Name: name, Value: value, DefaultSource: c.framework.name})
 		}
 	}
@@ -157,7 +158,8 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 		if p.library != c.Library || p.name != c.Package && !p.setsVersion && !p.onlySetsVersion {
 			continue
 		}
-		if allowed, at := f.findVersions(p.name, declared.pkg.ecosystem, folders); p.libraryVersions(allowed) != (Range{}) && at.File != "" {
+		allowed, at := f.findVersions(p.name, declared.pkg.ecosystem, folders)
+		if p.libraryVersions(allowed) != (Range{}) && at.File != "" {
 			c.Versions, c.VersionSource = p.libraryVersions(allowed), at
 			break
 		}
@@ -181,7 +183,8 @@ func (f *Finder) findVersions(name string, system ecosystem, folders []string) (
 	}
 	for i, folder := range folders {
 		locked := f.versionsIn(name, folder, lock, folders)
-		if k := slices.IndexFunc(locked, func(v statedVersion) bool { return allowed.contains(v.allowed.Min) }); k >= 0 {
+		k := slices.IndexFunc(locked, func(v statedVersion) bool { return allowed.contains(v.allowed.Min) })
+		if k >= 0 {
 			return locked[k].allowed, locked[k].at
 		}
 		if i == 0 && len(locked) > 0 {

@@ -82,7 +82,8 @@ func FuzzFinder(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name, text string) {
 		texts := map[string]string{"package.json": `{"kafkajs": "^2"}`, name: text}
 		clients, _ := NewFinder(nil, func(wanted string) string { return texts[wanted] }).ClientsOf(".")
-		if describeClients(clients); len(Redact(name, text)) > len(text)+1 {
+		describeClients(clients)
+		if len(Redact(name, text)) > len(text)+1 {
 			t.Error("redacting added text")
 		}
 	})

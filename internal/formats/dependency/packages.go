@@ -97,7 +97,8 @@ func bundledVersions(steps string) func(Range) Range {
 		for i, step := range slices.Backward(all) {
 			from, line, _ := strings.Cut(step, "=")
 			if own.Below == (kafkaconfig.LibraryVersion{}) || ParseRange(from).Min.IsBefore(own.Below) {
-				if bundled = ParseRange(line); i == len(all)-1 {
+				bundled = ParseRange(line)
+				if i == len(all)-1 {
 					bundled.Below = kafkaconfig.LibraryVersion{}
 				}
 				break

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -174,7 +174,8 @@ func (a *Adapter) describeFixed(names []string) string {
 
 // describeNames returns a phrase such as "settings a and b".
 func describeNames(noun string, names []string) string {
-	if names = sortedSet(names); len(names) > 1 {
+	names = sortedSet(names)
+	if len(names) > 1 {
 		noun += "s"
 	}
 	return noun + " " + format.List(names)

@@ -33,7 +33,8 @@ func replaceChangedKeys(text string, old *yaml.Node, want *yamltree.Node) (strin
 		start, end := next, next
 		if 2*i < len(old.Content) {
 			start = min(old.Content[2*i].Line-1, end)
-			if next = start; isEqual(old.Content[2*i+1], entry.Value) {
+			next = start
+			if isEqual(old.Content[2*i+1], entry.Value) {
 				continue
 			}
 		}
@@ -61,7 +62,8 @@ func merge(old *yaml.Node, want *yamltree.Node) *yaml.Node {
 	case yamltree.Empty:
 		n.Value = "null"
 	case yamltree.Scalar:
-		if n.Value = want.Text; want.Quoted {
+		n.Value = want.Text
+		if want.Quoted {
 			n.Style = yaml.DoubleQuotedStyle
 		}
 	case yamltree.List:

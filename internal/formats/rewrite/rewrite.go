@@ -8,9 +8,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // Set writes overrides into a scenario. The new text has the same hash as the old text with --set.
@@ -28,7 +28,8 @@ func Set(text string, overrides []scenario.Override, read parse.ReadFile) (strin
 	if text, err = format(text, root); err != nil {
 		return "", err
 	}
-	if got, _ := parse.Scenario("", []byte(text), parse.Options{ReadFile: read}); got == nil || got.SHA256 != want.SHA256 {
+	got, _ := parse.Scenario("", []byte(text), parse.Options{ReadFile: read})
+	if got == nil || got.SHA256 != want.SHA256 {
 		return "", errors.New("this change cannot be written into the file automatically; edit the YAML, or pass it to kafkasim run with --set")
 	}
 	return text, nil

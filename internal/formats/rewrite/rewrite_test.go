@@ -66,7 +66,8 @@ func TestSetWritesTheSuggestionsOfShippedScenarios(t *testing.T) {
 	for _, e := range scenarios.Embedded() {
 		if match := suggestion.FindSubmatch(e.Source); match != nil {
 			count++
-			if got, err := Set(string(e.Source), overrides(string(match[1])), nil); strings.Count(got, "#") != strings.Count(string(e.Source), "#") {
+			got, err := Set(string(e.Source), overrides(string(match[1])), nil)
+			if strings.Count(got, "#") != strings.Count(string(e.Source), "#") {
 				t.Errorf("%s with %s lost a comment; error: %v", e.Name, match[1], err)
 			}
 		}
@@ -80,7 +81,8 @@ func TestAddAndRemoveFaults(t *testing.T) {
 	text, _ := AddFault(original, Fault{At: "1 s", Kind: "broker_crash", Target: "broker 1"})
 	text, _ = AddFault(text, Fault{At: "2 s", Kind: "consumer_stop", Target: "member 1 of a}, b", Duration: "3 s"})
 	text, err := Remove(text, "faults.0")
-	if want := original + "faults:\n  - {at: 2 s, kind: consumer_stop, target: 'member 1 of a}, b', duration: 3 s}\n"; text != want {
+	want := original + "faults:\n  - {at: 2 s, kind: consumer_stop, target: 'member 1 of a}, b', duration: 3 s}\n"
+	if text != want {
 		t.Errorf("error %v, text:\n%s", err, text)
 	}
 	if _, err := Remove(text, "faults.1"); err == nil {

@@ -114,7 +114,8 @@ func (s Stage) Overrules(other Stage) bool {
 func OfName(name string) (found Stage, ok bool) {
 	words := Words(name)
 	for i, word := range words {
-		if s, isStage := Of(word); isStage && (s.Strength > Contextual || i == len(words)-1) && (!ok || s.Overrules(found)) {
+		s, isStage := Of(word)
+		if isStage && (s.Strength > Contextual || i == len(words)-1) && (!ok || s.Overrules(found)) {
 			found, ok = s, true
 		}
 	}

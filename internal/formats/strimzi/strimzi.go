@@ -56,7 +56,8 @@ func AllowedNodeLabelValues(pod *yamltree.Node, label string) (allowed []*yamltr
 	terms := pod.Use("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
 	for _, term := range terms.ItemsOrNil() {
 		for _, e := range term.Use("matchExpressions").ItemsOrNil() {
-			if values := e.Use("values"); e.Use("key").HasText(label) && e.Use("operator").HasText("In") {
+			values := e.Use("values")
+			if e.Use("key").HasText(label) && e.Use("operator").HasText("In") {
 				values.MarkAllUsed()
 				allowed = append(allowed, values.ItemsOrNil()...)
 			}

@@ -94,7 +94,8 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 			return ts, err
 		}
 		ts.wallClock.Date, ts.hasDate, ts.hasAmbiguousDayAndMonth = ts.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
-		if clock = date[4]; clock == "" {
+		clock = date[4]
+		if clock == "" {
 			return ts, nil
 		}
 		if f.timeWithDotsPattern.MatchString(clock) {

@@ -111,7 +111,8 @@ func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 	}
 	fn.scaleFactor = 1
 	for _, operation := range regex.Cached(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) { // Undo constant factors in the query, such as "* 60", which turns a per-second rate into a per-minute rate.
-		if n := float64(max(1, parseDigits(operation[2]))); operation[1] == "*" {
+		n := float64(max(1, parseDigits(operation[2])))
+		if operation[1] == "*" {
 			fn.scaleFactor /= n
 		} else {
 			fn.scaleFactor *= n

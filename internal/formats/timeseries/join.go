@@ -16,7 +16,8 @@ func (s *csvSheet) joinDateAndTimeColumns() {
 		if s.hasTimesOfDay(dateColumn) {
 			dateColumn, timeColumn = timeColumn, dateColumn
 		}
-		if isHourColumn := s.holdsIntegersInTimeUnit(timeColumn, time.Hour); s.hasOnlyDates(dateColumn) && (isHourColumn || s.hasTimesOfDay(timeColumn)) {
+		isHourColumn := s.holdsIntegersInTimeUnit(timeColumn, time.Hour)
+		if s.hasOnlyDates(dateColumn) && (isHourColumn || s.hasTimesOfDay(timeColumn)) {
 			s.joinColumns(dateColumn, timeColumn, isHourColumn)
 			return
 		}

@@ -91,7 +91,8 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 	hasRateCells := false
 	isUnitKnown := false // whether a nonzero cell has established the column's unit; cells may carry their own unit suffix
 	for i, cell := range c.cells {
-		if values[i] = math.NaN(); isMissingValue(cell) {
+		values[i] = math.NaN()
+		if isMissingValue(cell) {
 			continue
 		}
 		value, cellInfo, err := parseQuantity(cell, decimal, info)
@@ -163,7 +164,8 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 		return nil, "", err
 	}
 	metrics := t.groupByMetric(values)
-	if columns = t.defaultMetricColumns(metrics, func(column int) HeadingInfo { return ParseHeading(t.Headings[column]) }); columns == nil {
+	columns = t.defaultMetricColumns(metrics, func(column int) HeadingInfo { return ParseHeading(t.Headings[column]) })
+	if columns == nil {
 		columns = t.defaultMetricColumns(metrics, t.DescribeColumn)
 	}
 	if columns == nil {

@@ -55,7 +55,8 @@ func (t *Table) resample(c *column, values []float64) []float64 {
 		return values
 	}
 	var maxAge time.Duration
-	if step := medianInterval(c.timestamps); t.isResampled || len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At) {
+	step := medianInterval(c.timestamps)
+	if t.isResampled || len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At) {
 		maxAge = step + step/2
 	}
 	out := make([]float64, len(t.times.At))

@@ -174,7 +174,8 @@ func (s *csvSheet) padHeadings() {
 			minCells = cellCount
 		}
 	}
-	if n := len(s.headings); n > 0 && minCells == n+1 && slices.ContainsFunc(s.rows, func(r row) bool { return r.cell(n) != "" }) {
+	n := len(s.headings)
+	if n > 0 && minCells == n+1 && slices.ContainsFunc(s.rows, func(r row) bool { return r.cell(n) != "" }) {
 		s.headings = slices.Insert(s.headings, 0, "")
 	}
 	for len(s.headings) < maxCells {

@@ -163,9 +163,11 @@ func valueOfMagnitudeWord(normalized string) float64 {
 func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 	name, perSecond := strings.CutSuffix(text, "ps")
 	factor, rest := 1.0, name
-	if power := 1 + strings.IndexAny("kmgt", strings.ToLower(name[:min(1, len(name))])); power > 0 && len(name) > 1 {
+	power := 1 + strings.IndexAny("kmgt", strings.ToLower(name[:min(1, len(name))]))
+	if power > 0 && len(name) > 1 {
 		base := 1000.0
-		if rest = name[1:]; strings.HasPrefix(rest, "i") {
+		rest = name[1:]
+		if strings.HasPrefix(rest, "i") {
 			base, rest = 1024, rest[1:]
 		}
 		factor = math.Pow(base, float64(power))

@@ -37,7 +37,8 @@ func (w *Writer) Commented(text, comment string) { w.Linef("%-*s %s", commentCol
 func (w *Writer) Section(header string, body func()) {
 	start := len(w.lines)
 	w.Lines(header)
-	if body(); len(w.lines) == start+1 {
+	body()
+	if len(w.lines) == start+1 {
 		w.lines = w.lines[:start]
 	}
 }

@@ -63,7 +63,8 @@ func (n *Node) Get(path ...string) *Node {
 // Use is like Get, but also marks each value on the path as used.
 func (n *Node) Use(path ...string) *Node {
 	for _, key := range path {
-		if n = n.child(key); n != nil {
+		n = n.child(key)
+		if n != nil {
 			n.IsUsed = true
 		}
 	}

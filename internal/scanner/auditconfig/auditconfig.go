@@ -12,8 +12,8 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -132,7 +132,8 @@ func (r *reader) pattern(n *yamltree.Node) Pattern {
 	if glob == "" {
 		return Pattern{folder: r.folder}
 	}
-	if glob = strings.TrimPrefix(path.Clean(glob), "/"); glob == "" || !doublestar.ValidatePattern(glob) {
+	glob = strings.TrimPrefix(path.Clean(glob), "/")
+	if glob == "" || !doublestar.ValidatePattern(glob) {
 		r.errorf(n.Position, "%q is not a valid pattern; write a path or a glob, such as legacy/**", n.Text)
 	}
 	return Pattern{r.folder, glob}

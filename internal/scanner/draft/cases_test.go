@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -58,7 +58,8 @@ func checkSettings(t *testing.T, spec *scenario.Spec, want string) {
 		}
 	}
 	for row := range strings.FieldsSeq(want) {
-		if name, _, _ := strings.Cut(row, "="); !slices.Contains(got, row) {
+		name, _, _ := strings.Cut(row, "=")
+		if !slices.Contains(got, row) {
 			t.Errorf("want %s, got %q", row, slices.DeleteFunc(slices.Clone(got), func(other string) bool { return !strings.HasPrefix(other, name+"=") }))
 		}
 	}
@@ -103,7 +104,8 @@ func TestHardwareAndSourcesAreRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if h := d.Spec.Clusters[0].Brokers[0].Hardware; h.Disk != 500<<30 || h.Cores != 4 || !strings.Contains(d.Summary(), "01-msk.tf:13") {
+	h := d.Spec.Clusters[0].Brokers[0].Hardware
+	if h.Disk != 500<<30 || h.Cores != 4 || !strings.Contains(d.Summary(), "01-msk.tf:13") {
 		t.Errorf("got a disk of %d bytes, %d cores, and the summary %s", h.Disk, h.Cores, d.Summary())
 	}
 	messages.Check(t, "summary", d.Summary())

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 )
 
 // A client is a producer or consumer group of the scenario.
@@ -62,7 +62,8 @@ func (s *source) newGroup(g *parse.ApplicationClient) client {
 	c := client{ApplicationClient: *g, name: strings.ReplaceAll(g.Group.Value, "*", "-"), application: s.application}
 	if c.name == "" || strings.Contains(c.name, "${") || len(c.name) > 200 {
 		c.name, c.spelling = s.nameOf(g)
-		if c.isNamedAfterApplication = true; g.Channel != "" && !strings.HasSuffix(c.name, g.Channel) {
+		c.isNamedAfterApplication = true
+		if g.Channel != "" && !strings.HasSuffix(c.name, g.Channel) {
 			c.name, c.spelling = c.name+"-"+g.Channel, ""
 		}
 	}
@@ -170,7 +171,8 @@ func (b *builder) linkClients() {
 		}
 		traffic := b.chooseTraffic()
 		for _, p := range traffic.splitByRate(other) {
-			if b.producers = append(b.producers, p); b.definedProducers == 0 {
+			b.producers = append(b.producers, p)
+			if b.definedProducers == 0 {
 				b.inventedPaths = append(b.inventedPaths, "producers."+p.name)
 			}
 		}
@@ -302,7 +304,8 @@ func (b *builder) writeGroups() {
 	b.out.Lines("consumers:")
 	for i := range b.groups {
 		g := &b.groups[i]
-		if b.startEntry(g.removeSettings); g.isPlaceholder {
+		b.startEntry(g.removeSettings)
+		if g.isPlaceholder {
 			b.guess("  - group", writer.Value(g.name), "the files have no consumers")
 		} else {
 			b.out.Linef("  - group: %s", writer.Value(g.name))

@@ -8,12 +8,12 @@ import (
 	"unicode"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 )
 
 // manifestLineID identifies the from: key of a Strimzi cluster.
@@ -26,7 +26,8 @@ func (b *builder) writeCluster() {
 	c := b.Cluster
 	b.startEntry(b.removeClusterSettings)
 	b.out.Lines("cluster:")
-	if _, hasBrokers := inventory.Count(c.Brokers); c.Format == inventory.Strimzi && !c.IsRendered && hasBrokers && !b.rejected[manifestLineID] {
+	_, hasBrokers := inventory.Count(c.Brokers)
+	if c.Format == inventory.Strimzi && !c.IsRendered && hasBrokers && !b.rejected[manifestLineID] {
 		b.writeStrimziCluster()
 		return
 	}
@@ -49,7 +50,8 @@ func (b *builder) writeStrimziCluster() {
 	}
 	b.out.Lines("  from: " + from)
 	b.markOptional(manifestLineID, configfile.Location{})
-	if b.brokerCount, _ = inventory.Count(b.Cluster.Brokers); b.needsRackGuess {
+	b.brokerCount, _ = inventory.Count(b.Cluster.Brokers)
+	if b.needsRackGuess {
 		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
 		b.StandIns[racksPath] = true
 	}
@@ -193,7 +195,8 @@ func (b *builder) withTieredStorage(all []setting) []setting {
 		return all
 	}
 	for i := range b.topics {
-		if p, _ := configfile.Find(b.topics[i].Settings, kafkaconfig.TieredTopicSetting); strings.EqualFold(p.Value, "true") {
+		p, _ := configfile.Find(b.topics[i].Settings, kafkaconfig.TieredTopicSetting)
+		if strings.EqualFold(p.Value, "true") {
 			p.Name = kafkaconfig.TieredClusterSetting
 			return append(all, setting{Property: p, doubt: "topic " + b.topics[i].Name + " uses tiered storage"})
 		}

@@ -9,10 +9,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A source is an application with the clients of one kind that it has.
@@ -68,7 +68,8 @@ func folderName(file string) string {
 
 // nameInFiles is nameOf for a client that settings files configure.
 func (s *source) nameInFiles(c *parse.ApplicationClient) (name, spelling string) {
-	if name = s.application.Name; len(s.clients) > 1 {
+	name = s.application.Name
+	if len(s.clients) > 1 {
 		name = strings.TrimSuffix(name+"-"+c.Channel, "-")
 	}
 	if s.application.Name == "application" { // It is only the name of the file.
@@ -105,7 +106,8 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 // markEarlyChannels marks the consumers whose channels a program acknowledges first.
 func markEarlyChannels(clients []parse.ApplicationClient, p *inventory.Program) {
 	for _, channel := range p.EarlyChannels {
-		if i := slices.IndexFunc(clients, func(c parse.ApplicationClient) bool { return c.Channel == channel.Value }); i >= 0 && channel.Value != "" {
+		i := slices.IndexFunc(clients, func(c parse.ApplicationClient) bool { return c.Channel == channel.Value })
+		if i >= 0 && channel.Value != "" {
 			clients[i].EarlyCommit = inventory.EarlyCommit{
 				Location: channel.Location, IsCertain: true, Cause: "an acknowledgment before the processing", Fix: "Use Strategy.POST_PROCESSING.",
 			}
@@ -192,7 +194,8 @@ func settingsOfProgram(p *inventory.Program, all []source) (found *parse.Applica
 
 // ownAcks returns the acks that a file sets for a client, or nil.
 func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
-	if i := slices.IndexFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault }); i >= 0 {
+	i := slices.IndexFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault })
+	if i >= 0 {
 		return &c.Settings[i]
 	}
 	return nil
@@ -202,7 +205,8 @@ func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
 func isReplaced(
 	c *parse.ApplicationClient, a *inventory.Application, p *inventory.Program, scope kafkaconfig.SettingScope, inCode []parse.ApplicationClient,
 ) bool {
-	if acks := ownAcks(c); !isGeneral(c) || acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0) {
+	acks := ownAcks(c)
+	if !isGeneral(c) || acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0) {
 		return false // The container may run another program, or the code may read the value in a way that was not found.
 	}
 	hasOnlyDefaults := scope == kafkaconfig.ProducerScope && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
@@ -232,10 +236,12 @@ func (b *builder) clientsOfProgram(scope kafkaconfig.SettingScope, p *inventory.
 				b.AcksFixes[s.Values[0].Location] = s.Fix
 			}
 		}
-		if k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) }); k >= 0 {
+		k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) })
+		if k >= 0 {
 			same := &all[k]
 			same.Topics, same.EarlyCommit = append(same.Topics, c.Topics...), cmp.Or(same.EarlyCommit, c.EarlyCommit)
-			if same.Ignored = append(same.Ignored, c.Ignored...); same.Group.Value == "" {
+			same.Ignored = append(same.Ignored, c.Ignored...)
+			if same.Group.Value == "" {
 				same.Group = c.Group
 			}
 		} else {

@@ -11,15 +11,15 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/failure"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Options supply what the files leave open.
@@ -99,7 +99,8 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	b := &builder{Options: o, found: found, rejected: map[string]bool{}}
 	b.Ineffective = found.Ineffective
 	b.Notes, b.Spellings, b.Frameworks = slices.Clone(found.Notes), map[string]string{}, map[string]Framework{}
-	if b.Cluster = (&inventory.Cluster{}); len(found.Clusters) > 0 {
+	b.Cluster = (&inventory.Cluster{})
+	if len(found.Clusters) > 0 {
 		b.Cluster = found.Clusters[0]
 	}
 	b.resolvers = found.Resolvers(o.Profile)

@@ -23,7 +23,8 @@ func (b *builder) collectDependencies() {
 		library := &b.found.Libraries[i]
 		namesOfUsers := func(all []client) (names []string) {
 			for k := range all {
-				if c := &all[k].Library; c.Library == library.Library && (c.Location == library.Location || c.VersionSource == library.Location) {
+				c := &all[k].Library
+				if c.Library == library.Library && (c.Location == library.Location || c.VersionSource == library.Location) {
 					names = append(names, all[k].name)
 				}
 			}

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 )
 
 // An origin identifies a line that may be left out if the parser rejects it.
@@ -70,7 +70,8 @@ func (b *builder) count(key string, p inventory.Property, guess int, reason stri
 	if p.Value != "" {
 		reason = explainUnusable(p)
 	}
-	if p.Value = strconv.Itoa(n); ok && n > 0 && b.value(key, p) {
+	p.Value = strconv.Itoa(n)
+	if ok && n > 0 && b.value(key, p) {
 		return n
 	}
 	b.guess(key, guess, reason)
@@ -165,7 +166,8 @@ func (b *builder) isRelevant(scope kafkaconfig.SettingScope, p inventory.Propert
 	if diag.ContainsSecretSettingName(p.Name) || regex.Cached(irrelevantSettingPattern).MatchString(p.Name) {
 		return false
 	}
-	if _, isModelled := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), p.Name); isModelled || scope == kafkaconfig.ProducerScope || scope == kafkaconfig.ConsumerScope {
+	_, isModelled := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), p.Name)
+	if isModelled || scope == kafkaconfig.ProducerScope || scope == kafkaconfig.ConsumerScope {
 		return true
 	}
 	return slices.Contains([]string{DefaultReplicationSetting, "num.partitions"}, p.Name) ||

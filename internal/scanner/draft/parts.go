@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -25,7 +25,8 @@ func (b *builder) countParts() int {
 	}
 	for i := range b.groups {
 		for _, name := range b.groups[i].topics {
-			if groupsByTopic[name]++; groupsByTopic[name] > maxGroupsPerTopic {
+			groupsByTopic[name]++
+			if groupsByTopic[name] > maxGroupsPerTopic {
 				return max(count, len(b.groups)/maxGroupsPerTopic+1)
 			}
 		}

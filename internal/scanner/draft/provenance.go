@@ -96,7 +96,8 @@ func (b *builder) describeStandIns() {
 	case b.StandIns[racksPath]:
 		assume("The files do not list the zones. The brokers are assumed to be in %s.", zones)
 	}
-	if b.Assumptions = append(b.Assumptions, b.Cluster.Assumptions...); b.Cluster.HasUnknownDefaults && b.StandIns[minISRPath] {
+	b.Assumptions = append(b.Assumptions, b.Cluster.Assumptions...)
+	if b.Cluster.HasUnknownDefaults && b.StandIns[minISRPath] {
 		assume("The files do not set min.insync.replicas for the cluster. The default of %s is assumed to be %s.",
 			b.Cluster.Format, usualValue("min.insync.replicas", b.brokerCount))
 	}

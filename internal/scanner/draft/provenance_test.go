@@ -60,7 +60,8 @@ func TestNameOfOldScalaClientsDoesNotProveLibrdkafka(t *testing.T) {
 	} {
 		d := generateFromText(t, "backup.properties", c.text)
 		_, isGuess := d.Spec.FindGuess("consumers.g.client")
-		if g := &d.Spec.Groups[0]; g.Name != "g" || g.Client == scenario.Librdkafka != c.isLibrdkafka || isGuess != c.isGuess || d.definedProducers > 0 {
+		g := &d.Spec.Groups[0]
+		if g.Name != "g" || g.Client == scenario.Librdkafka != c.isLibrdkafka || isGuess != c.isGuess || d.definedProducers > 0 {
 			t.Errorf("%q gives\n%s", c.text, d.Text)
 		}
 	}

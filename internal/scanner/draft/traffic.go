@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -106,7 +106,8 @@ func readExport(text string, isTopic func(string) bool) (export, error) {
 		return x, err
 	}
 	var problem string
-	if x.total, problem = parseRateCurve("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) { return []byte(text), nil }); x.total.PeakWithoutBursts() > 0 {
+	x.total, problem = parseRateCurve("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) { return []byte(text), nil })
+	if x.total.PeakWithoutBursts() > 0 {
 		return x, nil
 	}
 	if err == nil && table != nil && len(table.ValueColumnIndexes()) > 1 {

@@ -7,9 +7,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -127,7 +127,8 @@ func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (column
 			byUnit[info.Unit] = append(byUnit[info.Unit], c)
 		}
 	}
-	if columns = byUnit[timeseries.Bytes]; len(columns) < 2 {
+	columns = byUnit[timeseries.Bytes]
+	if len(columns) < 2 {
 		columns = byUnit[timeseries.Records]
 	}
 	var used []int
@@ -182,7 +183,8 @@ func (x *export) topicShares(topics []topic) (shares map[string]float64, missing
 	rest := 1.0
 	for i := range topics {
 		share, hasColumn := x.shares[topics[i].Name]
-		if rest -= share; !hasColumn {
+		rest -= share
+		if !hasColumn {
 			missing = append(missing, topics[i].Name)
 		}
 	}

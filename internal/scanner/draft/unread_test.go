@@ -19,7 +19,8 @@ func TestReplicationFactorThatNoTopicHasIsUnread(t *testing.T) {
 		"app.topics.orders.partitions=3\napp.topics.orders.replication-factor=1": false,
 	} {
 		b := &builder{found: inventory.Read([]inventory.File{{Path: "application.properties", Text: text}})}
-		if b.checkReplicationWasRead(); slices.ContainsFunc(b.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) != want {
+		b.checkReplicationWasRead()
+		if slices.ContainsFunc(b.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) != want {
 			t.Errorf("%q: got the notes %v, want unread %t", text, b.Notes, want)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // environments returns one environment for each cluster in the inventory of the group's files, and one for the
@@ -52,10 +52,13 @@ func (e *Environment) nameAfterCluster(all []*inventory.Cluster) {
 	name := e.cluster
 	if c := e.Cluster(); c == nil {
 		e.Path = path.Dir(e.Inventory.Topics[0].File)
-	} else if e.Path = c.File; strings.ContainsAny(c.Name, "${/") { // The name is only a placeholder or a path.
-		name = folderName(c.File)
-	} else if name != c.Name {
-		name = cmp.Or(shortName(c, all), c.Name, folderName(c.File))
+	} else {
+		e.Path = c.File
+		if strings.ContainsAny(c.Name, "${/") { // The name is only a placeholder or a path.
+			name = folderName(c.File)
+		} else if name != c.Name {
+			name = cmp.Or(shortName(c, all), c.Name, folderName(c.File))
+		}
 	}
 	if name != e.Name {
 		e.Name = strings.TrimPrefix(e.Name+"/"+name, defaultName+"/")

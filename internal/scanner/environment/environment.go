@@ -20,8 +20,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
@@ -62,7 +62,8 @@ func (e *Environment) Doubt(file string) string {
 	if e.isDecided || e.Kind == Production {
 		return ""
 	}
-	if i := slices.IndexFunc(e.group.members, func(m *member) bool { return m.Workspace != nil && m.doubt != "" }); i >= 0 {
+	i := slices.IndexFunc(e.group.members, func(m *member) bool { return m.Workspace != nil && m.doubt != "" })
+	if i >= 0 {
 		return e.group.members[i].doubt // A workspace changes the values of shared files.
 	}
 	if e.group.isDemoted {
@@ -182,8 +183,11 @@ func Discover(ctx context.Context, files []inventory.File, notes []inventory.Not
 	all, err := d.findEnvironments(ctx, files, nil)
 	if isDeployed := reconsiderClusters(all); len(isDeployed) > 0 {
 		all, err = d.findEnvironments(ctx, files, isDeployed)
-	} else if d.spareLabels = d.findSpareClusters(all); len(d.spareLabels) > 0 {
-		all, err = d.findEnvironments(ctx, files, nil)
+	} else {
+		d.spareLabels = d.findSpareClusters(all)
+		if len(d.spareLabels) > 0 {
+			all, err = d.findEnvironments(ctx, files, nil)
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -293,7 +297,8 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 		if isKnown[l.key()] {
 			continue
 		}
-		if isKnown[l.key()] = true; l.isLooseDevelopment() {
+		isKnown[l.key()] = true
+		if l.isLooseDevelopment() {
 			l.name = developmentName
 			if slices.ContainsFunc(labels, func(other label) bool { return other.name == l.name && !other.isLooseDevelopment() }) {
 				l.name += "-files"
@@ -313,7 +318,8 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 func (d *discovery) addNotes(g *group) {
 	for _, n := range d.notes {
 		if own := d.label(n.File, roleOf(n.File)); g.includes(&own) || g.kind == Production && own.kind == Production {
-			if g.notes = append(g.notes, n); own.doubt != "" {
+			g.notes = append(g.notes, n)
+			if own.doubt != "" {
 				g.labels[n.File] = &own
 			}
 		}
@@ -341,14 +347,16 @@ func (g *group) isCoveredBy(groups []*group) bool {
 func (d *discovery) finish(all []*Environment) {
 	count := map[string]int{}
 	for _, e := range all {
-		if count[e.Name]++; count[e.Name] > 1 {
+		count[e.Name]++
+		if count[e.Name] > 1 {
 			e.Name = fmt.Sprintf("%s-%d", e.Name, count[e.Name])
 		}
 		isProduction, isGiven := d.Production[e.Name]
 		if !isGiven {
 			isProduction, isGiven = d.Production[e.group.name]
 		}
-		if e.isDecided = isGiven; isProduction || !isGiven && d.isNamedProfile(e.Path) {
+		e.isDecided = isGiven
+		if isProduction || !isGiven && d.isNamedProfile(e.Path) {
 			e.Kind = Production
 		} else if isGiven {
 			e.Kind = max(e.Kind, Staging)
@@ -371,7 +379,8 @@ func (d *discovery) selectEnvironments(all []*Environment) ([]*Environment, erro
 	var names, clusters []string
 	var selected []*Environment
 	for _, e := range all {
-		if names = append(names, fmt.Sprintf("%s  (%s)", e.Name, e.Path)); d.Name != "" && d.Name != e.Name && d.Name != e.group.name {
+		names = append(names, fmt.Sprintf("%s  (%s)", e.Name, e.Path))
+		if d.Name != "" && d.Name != e.Name && d.Name != e.group.name {
 			continue
 		}
 		c := e.Cluster()

@@ -59,7 +59,8 @@ func (b *labeller) findStage(e *element, r role) (found mention) {
 func (b *labeller) findJoinedStage(e *element) mention {
 	for _, word := range e.words {
 		for i := 1; i < len(word); i++ {
-			if s, ok := stage.Of(word[i:]); ok && s.Kind != Production && b.productionStems[path.Join(path.Dir(e.path), word[:i])] {
+			s, ok := stage.Of(word[i:])
+			if ok && s.Kind != Production && b.productionStems[path.Join(path.Dir(e.path), word[:i])] {
 				s.Kind = Staging
 				return mention{s, word, sufficient}
 			}

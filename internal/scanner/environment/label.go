@@ -165,7 +165,8 @@ func (b *labeller) survey(e *element) {
 	hasStage := false
 	for i, word := range e.words {
 		s, ok := stage.Of(word)
-		if hasStage = hasStage || ok; !ok || s.Strength != stage.Strong {
+		hasStage = hasStage || ok
+		if !ok || s.Strength != stage.Strong {
 			continue
 		}
 		if s.Kind != Development {

@@ -7,10 +7,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // localAddress matches the names by which a program reaches its own machine.
@@ -127,13 +127,15 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 	var files []inventory.File
 	for _, m := range composeFiles {
 		isLaptop[m.Path] = m.kind == Development || regex.Cached(onLaptop).MatchString(m.Text)
-		if m.mayBeServer = m.isShared() && !isLaptop[m.Path]; m.isAboutKafka {
+		m.mayBeServer = m.isShared() && !isLaptop[m.Path]
+		if m.isAboutKafka {
 			files = append(files, m.File)
 			text.WriteString(m.Text)
 		}
 	}
 	for _, m := range members { // A Compose file may take settings from these.
-		if name := path.Base(m.Path); name == ".env" || m.isAboutKafka && isHelper(name) && strings.Contains(text.String(), name) {
+		name := path.Base(m.Path)
+		if name == ".env" || m.isAboutKafka && isHelper(name) && strings.Contains(text.String(), name) {
 			files = append(files, m.File)
 		}
 	}
@@ -141,7 +143,8 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 	markServers(members, composeFiles, clusters)
 	for _, c := range clusters {
 		advertised, _ := configfile.Find(c.Settings, "advertised.listeners", "advertised.host.name")
-		if brokers, _ := inventory.Count(c.Brokers); c.Format == inventory.Compose && (brokers == 1 || local.MatchString(advertised.Value)) {
+		brokers, _ := inventory.Count(c.Brokers)
+		if c.Format == inventory.Compose && (brokers == 1 || local.MatchString(advertised.Value)) {
 			for _, file := range c.Files {
 				isLaptop[file] = true
 			}
@@ -164,7 +167,8 @@ func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bo
 	texts := map[string]string{} // of the laptops' Compose files, by folder
 	isUsedElsewhere := map[string]bool{}
 	for _, m := range composeFiles {
-		if folder := path.Dir(m.Path); isLaptop[m.Path] && m.canBeLaptop() && !m.isOverriddenInProduction(composeFiles) {
+		folder := path.Dir(m.Path)
+		if isLaptop[m.Path] && m.canBeLaptop() && !m.isOverriddenInProduction(composeFiles) {
 			texts[folder] += m.Text + " .env"
 		} else if isLaptop[m.Path] || m.IsNamed || !m.isShared() || strings.Contains(strings.ToLower(m.Text), "listeners") {
 			isUsedElsewhere[m.Path], isUsedElsewhere[path.Join(folder, ".env")] = true, true

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // A member is a file with its label.
@@ -69,7 +69,8 @@ func (b *labeller) labelFiles(files []inventory.File, isDeployed map[string]bool
 		case inventory.IsAnsibleInventory(f) && b.label(f.Path, variantFile).hasStage:
 			m.label = b.label(f.Path, variantFile)
 		case isProfile: // A profile adds to the other files of its application, and does not replace any.
-			if m.label = b.label(f.Path, settingsFile); m.label.path == f.Path {
+			m.label = b.label(f.Path, settingsFile)
+			if m.label.path == f.Path {
 				profile, _ := configfile.ProfileOfFile(f.Path)
 				m.label = labelName(profile, f.Path, false)
 			}
@@ -130,7 +131,8 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 		others = append(others, labelName(name, r.Entry, true))
 	}
 	for _, name := range slices.Backward(r.Inputs) {
-		if base := path.Base(name); (strings.Contains(base, "values") || strings.HasPrefix(base, "kustomization.")) && !isInSubchart(name, r.Inputs) {
+		base := path.Base(name)
+		if (strings.Contains(base, "values") || strings.HasPrefix(base, "kustomization.")) && !isInSubchart(name, r.Inputs) {
 			others = append(others, b.label(name, variantFile))
 		}
 	}
@@ -155,7 +157,8 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 func assignModules(members []*member) {
 	declared, isAboutKafka := map[string]map[string]bool{}, map[string]bool{}
 	for _, m := range members {
-		if folder := path.Dir(m.Path); path.Ext(m.Path) == ".tf" {
+		folder := path.Dir(m.Path)
+		if path.Ext(m.Path) == ".tf" {
 			if declared[folder] == nil {
 				declared[folder] = map[string]bool{}
 			}
@@ -230,7 +233,8 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 		}
 		var rivals []*member
 		for i, m := range all {
-			if repeated := slices.DeleteFunc(slices.Clone(names[i]), func(name string) bool { return count[name] == 1 }); 2*len(repeated) > len(names[i]) {
+			repeated := slices.DeleteFunc(slices.Clone(names[i]), func(name string) bool { return count[name] == 1 })
+			if 2*len(repeated) > len(names[i]) {
 				rivals = append(rivals, m)
 			}
 		}

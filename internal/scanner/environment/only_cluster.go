@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // reconsiderClusters looks at the clusters for development if the files define no other. It returns the files that
@@ -33,7 +33,8 @@ func reconsiderClusters(all []*Environment) map[string]bool {
 
 // reconsider reports whether a file that defines the environment's cluster is for production.
 func (e *Environment) reconsider(m *member) bool {
-	if own := m.labelOfOwnName(); m.isExample {
+	own := m.labelOfOwnName()
+	if m.isExample {
 		return own.hasStage && own.kind == Production
 	}
 	advertised, _ := configfile.Find(e.Cluster().Settings, "advertised.listeners", "advertised.host.name")

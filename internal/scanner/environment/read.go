@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
@@ -78,7 +78,8 @@ func readInventory(files []inventory.File, cache *dependency.Cache) (v *inventor
 	for err := read(files); err != nil; err = read(files) {
 		i := sort.Search(len(files)-1, func(i int) bool { return read(files[:i+1]) != nil })
 		notes = append(notes, FailureNote(files[i].Path, err))
-		if files = slices.Delete(slices.Clone(files), i, i+1); len(notes) == maxFailingFiles {
+		files = slices.Delete(slices.Clone(files), i, i+1)
+		if len(notes) == maxFailingFiles {
 			for _, f := range files[i:] {
 				notes = append(notes, FailureNote(f.Path, errors.New("too many other files caused internal errors")))
 			}
@@ -198,7 +199,8 @@ func Reread(ctx context.Context, environments []*Environment, files []inventory.
 				if old.Workspace != nil {
 					continue
 				}
-				if own[k] = byPath[old.Path]; own[k].Path == "" {
+				own[k] = byPath[old.Path]
+				if own[k].Path == "" {
 					return nil, fmt.Errorf("%s can no longer be read", old.Path)
 				}
 				own[k].Module = old.Module

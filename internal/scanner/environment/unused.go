@@ -13,7 +13,8 @@ const unusedName = "unused"
 func labelUnusedFiles(members []*member) {
 	isInput, byPath := map[string]bool{}, map[string]*member{}
 	for _, m := range members {
-		if byPath[m.Path] = m; m.Rendering != nil {
+		byPath[m.Path] = m
+		if m.Rendering != nil {
 			for _, name := range append(slices.Clip(m.Rendering.Inputs), m.Rendering.Entry) {
 				isInput[name] = true
 			}
@@ -69,7 +70,8 @@ func findModuleCalls(members []*member) map[string]bool {
 		folder := path.Dir(m.Path)
 		modules = append(modules, folder)
 		for _, source := range namesIn(m.Text, `(?m)^[^#/\n]*\bsource\s*=\s*"([^"?]+)`) {
-			if isSource[path.Base(source)] = true; strings.HasPrefix(source, ".") && libraryOf(folder) == "" && m.kind == Production {
+			isSource[path.Base(source)] = true
+			if strings.HasPrefix(source, ".") && libraryOf(folder) == "" && m.kind == Production {
 				isLibraryUsed[libraryOf(path.Join(folder, source))] = true
 			}
 		}

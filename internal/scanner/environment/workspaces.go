@@ -3,8 +3,8 @@ package environment
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -29,7 +29,8 @@ func findWorkspaces(members []*member) (found []*member) {
 		if isTaken[f.Module+l.key()] { // As with prod and production.
 			l.words = slices.Sorted(slices.Values(append(l.words, "workspace "+l.name)))
 		}
-		if isTaken[f.Module+l.key()] = true; !module.isShared() {
+		isTaken[f.Module+l.key()] = true
+		if !module.isShared() {
 			own := l.words
 			l.words, l.name = module.words, module.name
 			l.add(own...)

@@ -107,7 +107,8 @@ func (r *reader) applyBrokerTasks() {
 			clusters = append(clusters, own)
 		}
 		for _, c := range clusters {
-			if c.MinBrokers, _ = Count(c.Voters); !tasks.isPerHost {
+			c.MinBrokers, _ = Count(c.Voters)
+			if !tasks.isPerHost {
 				c.Brokers = Property{}
 			}
 		}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file reads the groups of hosts in Ansible's inventories, in INI or YAML.
@@ -46,7 +46,8 @@ func isInventoryPath(name string) bool {
 
 // isAnsibleFileWithoutExtension reports whether a name is one of those in Ansible's "Sample Ansible setup", or similar.
 func isAnsibleFileWithoutExtension(name string) bool {
-	if base := path.Base(name); path.Ext(base) != "" && !strings.HasPrefix(base, "hosts") && !strings.HasPrefix(base, "inventory") {
+	base := path.Base(name)
+	if path.Ext(base) != "" && !strings.HasPrefix(base, "hosts") && !strings.HasPrefix(base, "inventory") {
 		return false
 	}
 	return regex.Cached(`(^|/)((hosts|inventory)([._-](prod|stag|dev|test|qa|uat)\w*)?|production|staging|` +
@@ -96,7 +97,8 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 		line = strings.TrimSpace(line)
 		switch parts := regex.Cached(`^\[([\w.-]+)(?::(\w+))?\]\s*(?:[#;].*)?$`).FindStringSubmatch(line); {
 		case parts != nil:
-			if section = parts; parts[2] != "vars" {
+			section = parts
+			if parts[2] != "vars" {
 				groups = append(groups, hostGroup{name: parts[1], at: at})
 			}
 		case line == "" || line[0] == '#' || line[0] == ';':
@@ -130,7 +132,8 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 			for _, name := range list.Keys() {
 				g.hosts = appendHosts(g.hosts, name)
 			}
-			if host := list.TrimmedText(); isInventory && e.Value.Get("vars") != nil && regex.Cached(`^[\w.-]+$`).MatchString(host) {
+			host := list.TrimmedText()
+			if isInventory && e.Value.Get("vars") != nil && regex.Cached(`^[\w.-]+$`).MatchString(host) {
 				g.hosts = []string{host}
 			}
 			if len(g.hosts)+len(g.children) > 0 {
@@ -173,12 +176,14 @@ func withChildren(groups []hostGroup) []hostGroup {
 		var hosts []string
 		names, isSeen := []string{groups[i].name}, map[string]bool{}
 		for k := 0; k < len(names) && len(hosts)+len(names) <= maxHosts; k++ {
-			if g := own[names[k]]; !isSeen[names[k]] {
+			g := own[names[k]]
+			if !isSeen[names[k]] {
 				isSeen[names[k]], hosts = true, append(hosts, g.hosts[:min(len(g.hosts), maxHosts)]...)
 				names = append(names, g.children[:min(len(g.children), maxHosts)]...)
 			}
 		}
-		if groups[i].hosts = nil; len(hosts)+len(names) <= maxHosts {
+		groups[i].hosts = nil
+		if len(hosts)+len(names) <= maxHosts {
 			slices.Sort(hosts)
 			groups[i].hosts = slices.Compact(hosts)
 		}

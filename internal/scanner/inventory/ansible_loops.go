@@ -25,7 +25,8 @@ func (r *reader) loopItems(task *yamltree.Node) []*yamltree.Node {
 			return inner.Items
 		}
 	}
-	if loop = cmp.Or(r.evaluateJinja(loop.TrimmedText(), loop.File, nil), loop); task.Get("with_dict") != nil {
+	loop = cmp.Or(r.evaluateJinja(loop.TrimmedText(), loop.File, nil), loop)
+	if task.Get("with_dict") != nil {
 		loop = applyFilter("dict2items", loop)
 	}
 	return loop.ItemsOrNil()

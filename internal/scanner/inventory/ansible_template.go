@@ -29,7 +29,8 @@ func (r *reader) importAnsibleTemplate(f File) bool {
 // generatesSettings reports whether a template has settings whose names it does not show.
 func generatesSettings(template string) bool {
 	for line := range strings.Lines(template) {
-		if name, _, _ := strings.Cut(line, "="); strings.Contains(name, "{{") && !strings.HasPrefix(name, "#") || strings.Contains(name, "{% include") {
+		name, _, _ := strings.Cut(line, "=")
+		if strings.Contains(name, "{{") && !strings.HasPrefix(name, "#") || strings.Contains(name, "{% include") {
 			return true
 		}
 	}
@@ -67,7 +68,8 @@ func (c *Cluster) completeWithTemplate(template *Cluster, showsAllSettings bool)
 		return
 	}
 	for _, p := range variables {
-		if _, isUsed := configfile.Find(template.Settings, p.Name); !isUsed && kafkaconfig.IsDurabilitySetting(p.Name) {
+		_, isUsed := configfile.Find(template.Settings, p.Name)
+		if !isUsed && kafkaconfig.IsDurabilitySetting(p.Name) {
 			c.Settings = slices.DeleteFunc(c.Settings, func(other Property) bool { return other == p })
 			c.addIneffective(IneffectiveSetting{Property: p, KafkaName: p.Name, Reason: "the template " + template.File + " does not have this setting"})
 		}

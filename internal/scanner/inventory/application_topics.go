@@ -35,10 +35,12 @@ func (a *Application) Topics(profile string) (topics []Topic) {
 			return found
 		}
 		t := Topic{Location: p.Location, Partitions: p, ReplicationFactor: sibling(`replication([._-]?factor)?|replicas`)}
-		if t.Name = configfile.WithDefaults(sibling(`(topic[._-]?)?name|topic`).Value); t.Name == "" {
+		t.Name = configfile.WithDefaults(sibling(`(topic[._-]?)?name|topic`).Value)
+		if t.Name == "" {
 			t.Name = topicNameInPrefix(prefix)
 		}
-		if parent := prefix[:strings.LastIndex(prefix[:len(prefix)-1], ".")+1]; t.Name == "" { // As in kafka.topic and kafka.topic-config.partitions.
+		parent := prefix[:strings.LastIndex(prefix[:len(prefix)-1], ".")+1]
+		if t.Name == "" { // As in kafka.topic and kafka.topic-config.partitions.
 			name, _ := configfile.Find(effective, parent+"topic")
 			t.Name = configfile.WithDefaults(name.Value)
 		}

@@ -31,7 +31,8 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 		return
 	}
 	a.Properties = configfile.WithProfileOfFile(all, f.Path)
-	if module, _, _ := strings.Cut(path.Dir(f.Path)+"/", "src/main/"); !isGenericName {
+	module, _, _ := strings.Cut(path.Dir(f.Path)+"/", "src/main/")
+	if !isGenericName {
 		a.Name = cmp.Or(strings.Trim(path.Base(module), "./"), "application")
 	}
 	r.imported[f.Path] = true
@@ -76,7 +77,8 @@ func (r *reader) mergeDeployments() {
 	var merged []Application
 	for i := range r.Applications {
 		a := &r.Applications[i]
-		if name, found := configfile.Find(a.Properties, "spring.application.name", "quarkus.application.name"); found && !strings.ContainsAny(name.Value, "$@") && a.Line == 0 {
+		name, found := configfile.Find(a.Properties, "spring.application.name", "quarkus.application.name")
+		if found && !strings.ContainsAny(name.Value, "$@") && a.Line == 0 {
 			a.Alias, a.Name = a.Name, name.Value
 		}
 	}

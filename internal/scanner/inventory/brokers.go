@@ -133,7 +133,8 @@ func (c *Cluster) describeSettings(brokers []node) {
 	c.Settings, c.RackAwareness = first.settings, firstPresent(c.RackAwareness, first.get("broker.rack"))
 	for _, other := range brokers[1:] {
 		for _, p := range slices.Concat(first.settings, other.settings) {
-			if _, isKnown := configfile.Find(c.Conflicts, p.Name); !isKnown && first.get(p.Name).Value != other.get(p.Name).Value {
+			_, isKnown := configfile.Find(c.Conflicts, p.Name)
+			if !isKnown && first.get(p.Name).Value != other.get(p.Name).Value {
 				c.Conflicts = append(c.Conflicts, p)
 			}
 		}
@@ -163,7 +164,8 @@ type brokerSet struct {
 
 func (r *reader) addServerProperties(f File, all []Property) {
 	n := node{Location: configfile.Location{File: f.Path}, settings: brokerSettings(all), ineffective: findMisnamed(all)}
-	if r.imported[f.Path] = true; strings.HasPrefix(path.Base(f.Path), "meta.properties") { // It has a broker's ID, but no settings.
+	r.imported[f.Path] = true
+	if strings.HasPrefix(path.Base(f.Path), "meta.properties") { // It has a broker's ID, but no settings.
 		return
 	}
 	for i, nodes := range r.serverSets {
@@ -206,7 +208,8 @@ func (r *reader) importServerProperties() {
 		for _, n := range nodes {
 			c.Files = append(c.Files, n.File)
 		}
-		if c.MinBrokers, _ = Count(c.Voters); path.Ext(c.File) != ".j2" {
+		c.MinBrokers, _ = Count(c.Voters)
+		if path.Ext(c.File) != ".j2" {
 			r.addCluster(c)
 			continue
 		}

@@ -164,7 +164,8 @@ func (r *reader) addLibraryOf(c *CodeClient, p *Program) {
 		if i := slices.IndexFunc(libraries, isLibrary); i >= 0 {
 			p.Libraries = append(p.Libraries, libraries[i])
 		}
-		if folder = root; root == "" || path.Dir(root) == root {
+		folder = root
+		if root == "" || path.Dir(root) == root {
 			break
 		}
 	}

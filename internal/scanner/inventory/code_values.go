@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // ambiguousValue is the value of a placeholder for which the files have several.
@@ -123,14 +123,16 @@ func (r *Resolver) SelectCase(s *CodeSetting) *CodeSetting {
 	variable, ok := r.Resolve(s.Variable)
 	i := slices.IndexFunc(s.Cases, func(c CodeCase) bool { return c.Literal == strings.ToLower(variable.Value) })
 	isDeployed := variable.Location != s.Variable.Location
-	if k := slices.IndexFunc(s.Cases, func(c CodeCase) bool { return c.Literal == "prod" || c.Literal == "production" }); k >= 0 && !isDeployed {
+	k := slices.IndexFunc(s.Cases, func(c CodeCase) bool { return c.Literal == "prod" || c.Literal == "production" })
+	if k >= 0 && !isDeployed {
 		i, ok = k, true
 	}
 	if !ok {
 		return s
 	}
 	selected := s.Cases[max(0, i)].Setting
-	if acks := clue.AcksOf(variable.Value); isDeployed && acks != "" && len(selected.Values) == 1 && acks == clue.AcksOf(selected.Values[0].Value) {
+	acks := clue.AcksOf(variable.Value)
+	if isDeployed && acks != "" && len(selected.Values) == 1 && acks == clue.AcksOf(selected.Values[0].Value) {
 		selected.Values = []Property{{Value: selected.Values[0].Value, Location: variable.Location}} // The variable is the line to edit.
 	}
 	return &selected
@@ -148,7 +150,8 @@ func (r *Resolver) lookUp(name string, hasWeakDefault bool) (Property, bool) {
 		found = r.withSuffix(simplifyName(rest), false)
 		_, rest, hasMore = strings.Cut(rest, ".")
 	}
-	if variables := slices.DeleteFunc(slices.Clone(found), func(p Property) bool { return !configfile.IsEnvVarName(p.Name) }); len(variables) > 0 {
+	variables := slices.DeleteFunc(slices.Clone(found), func(p Property) bool { return !configfile.IsEnvVarName(p.Name) })
+	if len(variables) > 0 {
 		found = variables
 	}
 	isOwn := len(found) > 0
@@ -216,7 +219,8 @@ func (p *Program) CreatedTopics(r *Resolver) (topics []Topic, notes []Note) {
 				text := "the " + strings.Replace(s.Name, CodeReplicas, "replication factor", 1) + " of this topic cannot be determined from the code"
 				notes = append(notes, Note{Location: s.Location, Text: text, AffectsDurability: true, IsUnread: true})
 			}
-			switch value.Name = s.Name; {
+			value.Name = s.Name
+			switch {
 			case s.Name == CodeReplicas:
 				t.ReplicationFactor = value
 			case s.Name != CodePartitions:

@@ -76,10 +76,12 @@ func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []
 			line = line[len(parts[0]):]
 			p := Property{Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables), Location: at}
 			before, isRepeated := exported[p.Name]
-			if exported[p.Name] = p.Value; isRepeated && before != p.Value { // The script chooses between the values.
+			exported[p.Name] = p.Value
+			if isRepeated && before != p.Value { // The script chooses between the values.
 				p.Value = unresolvedValue
 			}
-			if _, isSet := configfile.Find(variables, p.Name); !isSet || isRepeated || !strings.ContainsAny(p.Value, "$`") {
+			_, isSet := configfile.Find(variables, p.Name)
+			if !isSet || isRepeated || !strings.ContainsAny(p.Value, "$`") {
 				variables = configfile.Override(variables, []Property{p})
 			}
 		}

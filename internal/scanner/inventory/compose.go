@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // importCompose imports the brokers and applications of a Compose file, and reports whether n is one.
@@ -45,7 +45,8 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	}
 	for _, set := range clusters {
 		c := brokers[set.nodes[0].Location]
-		if c.Format, c.Location = Compose, set.nodes[0].Location; len(clusters) == 1 {
+		c.Format, c.Location = Compose, set.nodes[0].Location
+		if len(clusters) == 1 {
 			c.Name = f.Path
 		}
 		r.addComposeCluster(&c, set.nodes)
@@ -104,7 +105,8 @@ func (r *reader) composeServices(f File, services *yamltree.Node, variables []Pr
 		return all
 	}
 	for _, e := range entriesAt(base, "*") {
-		if s := r.readComposeService(e.Key, r.composeLayers(base, e.Value), variables); s.isBroker() && services.Get(e.Key) == nil {
+		s := r.readComposeService(e.Key, r.composeLayers(base, e.Value), variables)
+		if s.isBroker() && services.Get(e.Key) == nil {
 			s.Location = configfile.LocationOf(services)
 			all = append(all, s)
 		}
@@ -174,14 +176,16 @@ func (r *reader) addComposeCluster(c *Cluster, nodes []node) {
 		c, nodes = r.Clusters[i], slices.Concat(r.composeNodes[r.Clusters[i]], nodes)
 		c.Files, c.BrokerRacks, r.imported[file] = append(c.Files, file), nil, true
 	}
-	if c.describeNodes(nodes); c.Brokers.Value == "" {
+	c.describeNodes(nodes)
+	if c.Brokers.Value == "" {
 		return
 	}
 	voters, _ := Count(c.Voters)
 	if listed, _ := Count(nodes[0].quorumSize()); voters > 0 && listed > voters { // The files lack some of the hosts.
 		c.Brokers, c.BrokerRacks, c.MinBrokers, c.Voters = Property{}, nil, listed, nodes[0].quorumSize()
 	}
-	if r.composeNodes[c] = nodes; i < 0 {
+	r.composeNodes[c] = nodes
+	if i < 0 {
 		r.addCluster(c)
 	}
 }
@@ -196,7 +200,8 @@ func (s *composeService) isBroker() bool {
 	if (clue.ContainsAny(image, "zookeeper", "connect", "rest", "registry", "ksql", "manager", "exporter") || strings.HasSuffix(image, "ui")) && !isBrokerImage(image) {
 		return false
 	}
-	if id, _ := configfile.Find(s.variables, "KAFKA_BROKER_ID"); strings.EqualFold(id.Value, "ignored") || strings.Contains(s.script, "zookeeper-server-start") {
+	id, _ := configfile.Find(s.variables, "KAFKA_BROKER_ID")
+	if strings.EqualFold(id.Value, "ignored") || strings.Contains(s.script, "zookeeper-server-start") {
 		return false
 	}
 	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") || isBrokerImage(image) && s.script == ""

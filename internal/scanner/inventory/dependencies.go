@@ -25,7 +25,8 @@ func (r *reader) importDependencies(cache *dependency.Cache) {
 	r.dependencies = dependency.NewFinder(names, func(name string) string { return texts[name] })
 	r.dependencies.Cache = cache
 	for _, name := range names {
-		if clients, root := r.dependencies.ClientsOf(path.Dir(name)); len(clients) > 0 && !slices.Contains(r.projectRoots, root) {
+		clients, root := r.dependencies.ClientsOf(path.Dir(name))
+		if len(clients) > 0 && !slices.Contains(r.projectRoots, root) {
 			r.Libraries, r.projectRoots = append(r.Libraries, clients...), append(r.projectRoots, root)
 		}
 	}

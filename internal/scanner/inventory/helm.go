@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // This file decides which chart, and which version of it, a set of Helm values is for.
@@ -36,7 +36,8 @@ func (r *reader) importRemoteChart(remote *RemoteChart) {
 	case remote.Name == "" && r.importLooseValues(remote.File, remote.Values, !remote.IsIncomplete):
 	case IsNamedAfterBrokers(remote.Name) && !strings.Contains(remote.Name, "strimzi"):
 		r.noteUnknownChart(remote, remote.Location)
-		if v.knownChart, v.hasDefaults = unknownChart(settingKeysOf(v.values)), false; v.get(roleNodes).Value != "" {
+		v.knownChart, v.hasDefaults = unknownChart(settingKeysOf(v.values)), false
+		if v.get(roleNodes).Value != "" {
 			r.importChartValues(v)
 		}
 	case remote.Name != "" && r.importSubchart(remote.ReleaseName, remote.Values, false):
@@ -101,7 +102,8 @@ func (r *reader) importChartAsApplication(remote *RemoteChart, name string) {
 	a := Application{Name: name, Location: remote.Location, Properties: all, Replicas: configfile.ValueAt(remote.Values, "replicaCount")}
 	topicCount := len(r.Topics)
 	r.importTopics(remote.Values)
-	if r.addApplication(a); len(r.Topics) > topicCount || len(a.Topics("")) > 0 {
+	r.addApplication(a)
+	if len(r.Topics) > topicCount || len(a.Topics("")) > 0 {
 		return
 	}
 	for _, p := range all {
@@ -197,7 +199,8 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 	has := func(path string) bool { return v.at(path) != nil }
 	charts := []*knownChart{bitnamiChart(), confluentChart(), incubatorChart()}
 	i := v.findMarked(charts)
-	if v.hasDefaults = i >= 0; i < 0 && (isNamedKafka || image != "") {
+	v.hasDefaults = i >= 0
+	if i < 0 && (isNamedKafka || image != "") {
 		i = slices.IndexFunc(charts, func(c *knownChart) bool { return v.countWeakMarks(c) > 0 })
 	}
 	hasPlainCount := (has("replicaCount") || has("replicas")) && !has("controller") && !has("broker")
@@ -273,7 +276,8 @@ func (v *chartValues) chooseVersion(allowed dependency.Range) {
 	if !v.isPinned && slices.Compare(slices.Delete(best, 1, 2), bestByKeys) < 0 {
 		v.hasDefaults = false
 	}
-	if v.version = chosen; allowed.IsExact() {
+	v.version = chosen
+	if allowed.IsExact() {
 		v.versionText = "version " + allowed.Min.String() + " of "
 	}
 }
@@ -289,7 +293,8 @@ func (v *chartValues) rankVersion() []int {
 		switch {
 		case k.path == "" || v.at(k.path) == nil:
 		case v.isActive(k):
-			if effective++; k.role == roleNodes || k.role == roleControllers {
+			effective++
+			if k.role == roleNodes || k.role == roleControllers {
 				hasCount = 1
 			}
 		case isBefore(v.version, k.since) && !v.hasKey(k.path):
@@ -305,7 +310,8 @@ func isBefore(a, b chartVersion) bool { return slices.Compare(a[:], b[:]) < 0 }
 func settingKeysOf(n *yamltree.Node) (keys []chartKey) {
 	add := func(prefix string, names []string) {
 		for _, key := range names {
-			if name := dottedFromCamelCase(key); !strings.Contains(key, ".") && strings.Contains(name, ".") && kafkaconfig.BrokerScope.DefinesSetting(name) {
+			name := dottedFromCamelCase(key)
+			if !strings.Contains(key, ".") && strings.Contains(name, ".") && kafkaconfig.BrokerScope.DefinesSetting(name) {
 				keys = append(keys, chartKey{path: prefix + key, role: roleSetting, setting: name})
 			}
 		}
@@ -359,7 +365,8 @@ func isTrue(p Property) bool { return strings.EqualFold(p.Value, "true") }
 // seen: one that a chart has rendered, or one in the only file, as in a scenario's config: {file:}.
 func (r *reader) importHelmRelease(n *yamltree.Node) {
 	rendering := r.renderings[n.File]
-	if r.imported[n.File] = true; rendering == nil && len(r.files) > 1 || rendering != nil && rendering.Tool == "Kustomize" {
+	r.imported[n.File] = true
+	if rendering == nil && len(r.files) > 1 || rendering != nil && rendering.Tool == "Kustomize" {
 		return
 	}
 	remote := &RemoteChart{

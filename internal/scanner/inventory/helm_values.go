@@ -90,7 +90,8 @@ func (v *chartValues) get(role keyRole) Property {
 // scalarValue returns a scalar of the values. A template in it is unresolved.
 func scalarValue(n *yamltree.Node, name string) Property {
 	p := configfile.PropertyOf(n, name)
-	if p.Value = strings.TrimPrefix(p.Value, "_"); strings.Contains(p.Value, "{{") { // The underscore keeps Helm from formatting a large number as a float.
+	p.Value = strings.TrimPrefix(p.Value, "_")
+	if strings.Contains(p.Value, "{{") { // The underscore keeps Helm from formatting a large number as a float.
 		p.Value = unresolvedValue
 	}
 	return p
@@ -126,7 +127,8 @@ func (r *reader) importChartValues(v *chartValues) {
 	if persistence := v.written(roleIsPersistent); isFalse(persistence) {
 		c.EphemeralStorage, c.DiskSize = persistence, Property{}
 	}
-	if c.RackAwareness = v.written(roleRacks); c.RackAwareness.Value == "" || isFalse(c.RackAwareness) {
+	c.RackAwareness = v.written(roleRacks)
+	if c.RackAwareness.Value == "" || isFalse(c.RackAwareness) {
 		c.RackAwareness = node{settings: c.Settings}.get("broker.rack")
 	}
 	r.addCluster(c)
@@ -182,7 +184,8 @@ func (v *chartValues) describeNodes(c *Cluster) {
 		c.Controllers = controllers
 	default:
 		c.setControllers(controllers, true)
-		if c.Brokers = countAt(nodeCount+controllerCount, controllers.Location); nodeCount > 0 {
+		c.Brokers = countAt(nodeCount+controllerCount, controllers.Location)
+		if nodeCount > 0 {
 			c.Brokers.Location = nodes.Location
 		} else {
 			v.pods = "controller"
@@ -241,7 +244,8 @@ func (v *chartValues) settingsAt(k chartKey) (all []Property, ok bool) {
 	case k.role != roleSettings && k.role != roleConfigFile && k.role != roleVariables:
 	case n.TrimmedText() != "":
 		var err error
-		if all, err = configfile.ReadEmbedded(n, ""); err != nil || strings.HasPrefix(n.TrimmedText(), "{{") || n.TrimmedText() == unresolvedValue {
+		all, err = configfile.ReadEmbedded(n, "")
+		if err != nil || strings.HasPrefix(n.TrimmedText(), "{{") || n.TrimmedText() == unresolvedValue {
 			return nil, false
 		}
 	default:
@@ -293,7 +297,8 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 		}
 	}
 	if !v.hasDefaults { // The chart, or values that were not read, may set them.
-		if defaults = unresolvedSettings(v.pin, defaultReplicasSetting); v.isNamed {
+		defaults = unresolvedSettings(v.pin, defaultReplicasSetting)
+		if v.isNamed {
 			defaults = unresolvedSettings(v.pin, defaultReplicasSetting, minISRSetting)
 		}
 	}
@@ -356,7 +361,8 @@ func (v *chartValues) lacksKey(path string) string {
 // checkSetting reports whether a setting under a key has no effect, and describes it if so.
 func (v *chartValues) checkSetting(k chartKey, p Property) (s IneffectiveSetting, isIneffective bool) {
 	if v.appliesKey(k.path) {
-		if image, _ := findImage(v.image); k.role == roleVariables {
+		image, _ := findImage(v.image)
+		if k.role == roleVariables {
 			return image.explainIgnored(p)
 		}
 		s, isIneffective = explainMisnamed(p.Name)
@@ -367,10 +373,12 @@ func (v *chartValues) checkSetting(k chartKey, p Property) (s IneffectiveSetting
 	if len(meant) == 0 {
 		return s, false
 	}
-	if s = (IneffectiveSetting{Property: p, KafkaName: meant[0].Name, Reason: v.lacksKey(v.spell(k.path))}); v.hasKey(k.path) {
+	s = (IneffectiveSetting{Property: p, KafkaName: meant[0].Name, Reason: v.lacksKey(v.spell(k.path))})
+	if v.hasKey(k.path) {
 		s.Reason = v.spell(v.configFile()) + " replaces the settings that the chart generates"
 	}
-	if s.Name = v.spell(k.path); k.role != roleSetting {
+	s.Name = v.spell(k.path)
+	if k.role != roleSetting {
 		s.Name = p.Name + " in " + s.Name
 	}
 	s.Replacement = v.placeFor(s.KafkaName)

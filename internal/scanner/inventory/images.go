@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // A brokerImage describes how a container image turns its environment into broker settings.
@@ -128,7 +128,8 @@ func (i brokerImage) variableFor(setting string) string {
 func (i brokerImage) explainIgnored(variable Property) (s IneffectiveSetting, ok bool) {
 	name, isRead := i.settingOf(variable.Name)
 	isKafkaVariable := strings.HasPrefix(variable.Name, kafkaPrefix) && variable.Name != "KAFKA_LOG_DIR" // That folder is for log4j.
-	if s, ok = explainMisnamed(name); !ok && !isRead && kafkaconfig.BrokerScope.DefinesSetting(name) {
+	s, ok = explainMisnamed(name)
+	if !ok && !isRead && kafkaconfig.BrokerScope.DefinesSetting(name) {
 		s, ok = IneffectiveSetting{KafkaName: name, Replacement: name, Reason: "the image " + i.names + " does not read this variable"}, true
 	}
 	s.Property, s.Replacement = variable, i.variableFor(s.Replacement)
@@ -149,7 +150,8 @@ type brokerContainer struct {
 
 // knownImage returns the description of the image, unless the command bypasses its start script.
 func (c *brokerContainer) knownImage() (image brokerImage, isKnown bool) {
-	if image, isKnown = findImage(c.image.Value); image.prefix != "" && strings.Contains(c.script, "kafka-server-start") {
+	image, isKnown = findImage(c.image.Value)
+	if image.prefix != "" && strings.Contains(c.script, "kafka-server-start") {
 		return brokerImage{}, false
 	}
 	return image, isKnown
@@ -173,7 +175,8 @@ func (c *brokerContainer) isReferenced(variable string) bool {
 // guessSetting returns the setting that a script or an unknown image probably takes from a variable. usualName is
 // the result of the image's own rule.
 func guessSetting(variable, usualName string, isKnownImage bool) (name string, isRead bool) {
-	if prefix, rest, _ := strings.Cut(variable, "_"); !isKnownImage && prefix == "SERVER" && strings.Contains(rest, "_") { // After server.properties.
+	prefix, rest, _ := strings.Cut(variable, "_")
+	if !isKnownImage && prefix == "SERVER" && strings.Contains(rest, "_") { // After server.properties.
 		return configfile.DottedName(rest), true
 	}
 	return usualName, strings.HasPrefix(variable, kafkaPrefix) || variable == usualName
@@ -200,7 +203,8 @@ func (c *brokerContainer) node() node {
 		if isKnown && !strings.HasPrefix(p.Name, image.prefix) { // An alias overwrites the regular variable.
 			list = &aliases
 		}
-		if p.Name = name; isRead {
+		p.Name = name
+		if isRead {
 			*list = append(*list, p)
 		}
 	}
@@ -224,7 +228,8 @@ func (c *brokerContainer) mayUseSampleConfig() bool {
 // Kubernetes writes $(NAME).
 func interpolateCommand(word string, variables []Property) string {
 	word = strings.ReplaceAll(word, "$$", "$")
-	if name, ok := strings.CutPrefix(word, "$("); ok && strings.HasSuffix(name, ")") && configfile.IsEnvVarName(name[:len(name)-1]) {
+	name, ok := strings.CutPrefix(word, "$(")
+	if ok && strings.HasSuffix(name, ")") && configfile.IsEnvVarName(name[:len(name)-1]) {
 		word = "${" + name[:len(name)-1] + "}"
 	}
 	return configfile.Interpolate(word, variables)
@@ -233,7 +238,8 @@ func interpolateCommand(word string, variables []Property) string {
 // logDirs returns the folders of a broker's logs, or nil if they are unknown.
 func (c *brokerContainer) logDirs(n node) []string {
 	dirs := firstPresent(n.get("log.dirs"), n.get("log.dir")).Value
-	if image, _ := c.knownImage(); dirs == "" && !c.mayHaveOwnConfig && !strings.Contains(c.script, "log.dir") {
+	image, _ := c.knownImage()
+	if dirs == "" && !c.mayHaveOwnConfig && !strings.Contains(c.script, "log.dir") {
 		dirs = image.logDir
 	}
 	if !strings.HasPrefix(dirs, "/") {

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // definesBrokerInstances reports whether a Terraform block defines virtual machines or Kubernetes
@@ -28,7 +28,8 @@ func isNameForBrokers(name string) bool {
 
 // instanceType returns the instance type of a block for which definesBrokerInstances is true.
 func (m *terraformModule) instanceType(b *hclsyntax.Block) Property {
-	if list, ok := m.definitionOf(findAttribute(b.Body, "instance_types")).(*hclsyntax.TupleConsExpr); ok && len(list.Exprs) == 1 {
+	list, ok := m.definitionOf(findAttribute(b.Body, "instance_types")).(*hclsyntax.TupleConsExpr)
+	if ok && len(list.Exprs) == 1 {
 		return m.nestedValue(list.Exprs[0])
 	}
 	if resourceType(b) == "google_container_node_pool" {
@@ -68,7 +69,8 @@ func (r *reader) storageClassThroughput(name string) Property {
 
 // withUnit appends a unit to the number that a value starts with. The result is missing if there is no number.
 func withUnit(p Property, unit string) Property {
-	if p.Value = regex.Cached(`^[1-9]\d*`).FindString(p.Value); p.Value != "" {
+	p.Value = regex.Cached(`^[1-9]\d*`).FindString(p.Value)
+	if p.Value != "" {
 		p.Value += " " + unit
 	}
 	return p

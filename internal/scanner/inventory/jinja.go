@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A jinjaScope evaluates the simple expressions of Ansible: literals, variables, lists and groups of hosts, with filters
@@ -35,7 +35,8 @@ func (s *jinjaScope) evaluateText(text string) *yamltree.Node {
 }
 
 func (s *jinjaScope) evaluate(expression string) *yamltree.Node {
-	if s.steps--; s.steps < 0 {
+	s.steps--
+	if s.steps < 0 {
 		return nil
 	}
 	parts := splitOutsideBrackets(expression, '|')

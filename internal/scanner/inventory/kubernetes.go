@@ -33,7 +33,8 @@ type resourceKey struct{ kind, name string }
 func (r *reader) importKubernetes() {
 	for _, n := range r.resources {
 		all, named := resourceKey{kindOf(n), ""}, resourceKey{kindOf(n), nameOf(n)}
-		if r.resourceIndex[all] = append(r.resourceIndex[all], n); named != all {
+		r.resourceIndex[all] = append(r.resourceIndex[all], n)
+		if named != all {
 			r.resourceIndex[named] = append(r.resourceIndex[named], n)
 		}
 	}
@@ -54,7 +55,8 @@ func (r *reader) importKubernetes() {
 				brokers = append(brokers, b)
 				continue
 			}
-			if r.importApplicationWorkload(&w); w.isZooKeeper() {
+			r.importApplicationWorkload(&w)
+			if w.isZooKeeper() {
 				r.zooKeepers = append(r.zooKeepers, w)
 			}
 		}

@@ -102,7 +102,8 @@ func (r *reader) applicationAround(file string) string {
 	var names []string
 	for i := range r.Applications {
 		a := &r.Applications[i]
-		if _, ok := configfile.ProfileOfFile(a.File); ok && a.Line == 0 && (root == "." || strings.HasPrefix(a.File, root+"/")) {
+		_, ok := configfile.ProfileOfFile(a.File)
+		if ok && a.Line == 0 && (root == "." || strings.HasPrefix(a.File, root+"/")) {
 			names = append(names, a.Name)
 		}
 	}
@@ -122,14 +123,16 @@ func (r *reader) importTerraformVariables(f File) {
 	m, lines := r.newTerraformModule(path.Dir(f.Path), r.newTerraformFiles()), strings.Split(f.Text, "\n")
 	var a Application
 	for i, line := range lines {
-		if parts := regex.Cached(`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`).FindStringSubmatch(line); parts != nil {
+		parts := regex.Cached(`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`).FindStringSubmatch(line)
+		if parts != nil {
 			r.addApplication(a)
 			a = Application{Name: parts[1] + parts[2], Location: configfile.Location{File: f.Path, Line: i + 1}}
 		}
 		for ; len(settings) > 0 && settings[0].ValueLine <= i+1; settings = settings[1:] {
 			s := settings[0]
 			p := Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: i + 1}}
-			if e := m.definitions[regex.Cached(`\b(?:var|local)\.[\w-]+`).FindString(line[max(0, strings.Index(line, s.Key)):])]; e != nil {
+			e := m.definitions[regex.Cached(`\b(?:var|local)\.[\w-]+`).FindString(line[max(0, strings.Index(line, s.Key)):])]
+			if e != nil {
 				p.Value, p.Location = textOf(m.evaluate(e)), locationOf(m.definitionOf(e).Range())
 			}
 			if _, isCount := Count(p); !isCount && clue.AcksOf(p.Value) == "" {

@@ -100,7 +100,8 @@ func TestArrayThatIncludesItselfIsNotExpanded(t *testing.T) {
 	t.Parallel()
 	script := "names=(a b)\n" + strings.Repeat("names=(\"${names[@]}\")\n", 20) +
 		"for t in \"${names[@]}\"; do\n  kafka-topics --create --topic $t --replication-factor 1\ndone\n"
-	if found := Read([]File{{Path: "topics.sh", Text: script}}); len(found.Topics) != 1 || !found.Topics[0].IsUnnamed {
+	found := Read([]File{{Path: "topics.sh", Text: script}})
+	if len(found.Topics) != 1 || !found.Topics[0].IsUnnamed {
 		t.Errorf("got %d topics and the notes %v", len(found.Topics), found.Notes)
 	}
 }

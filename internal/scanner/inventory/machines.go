@@ -117,7 +117,8 @@ func (m *terraformModule) findStartScripts(b *hclsyntax.Block) (files []string) 
 		files = append(files, b.TypeRange.Filename)
 	}
 	_ = hclsyntax.VisitAll(b, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
-		if call, isCall := node.(*hclsyntax.FunctionCallExpr); isCall && len(call.Args) > 0 && strings.Contains(call.Name, "file") {
+		call, isCall := node.(*hclsyntax.FunctionCallExpr)
+		if isCall && len(call.Args) > 0 && strings.Contains(call.Name, "file") {
 			if f := m.files.byPath[m.pathOf(textOf(m.evaluate(call.Args[0])))]; startsBroker(f.Text) {
 				files = append(files, f.Path)
 			}
@@ -132,7 +133,8 @@ func countMachines(all []virtualMachines) Property {
 	total := 0
 	for i := range all {
 		n, isKnown := Count(all[i].count)
-		if total += n; !isKnown || all[i].root != all[0].root {
+		total += n
+		if !isKnown || all[i].root != all[0].root {
 			return Property{}
 		}
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // importOpenShiftTemplate imports the objects of a Template, with its parameters replaced as `oc process` does.
@@ -33,7 +33,8 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if p := values[name]; !isUsed[name] && p.Value != "" && isReplicationParameter(name) && clue.ConcernsKafka(f.Text) {
+		p := values[name]
+		if !isUsed[name] && p.Value != "" && isReplicationParameter(name) && clue.ConcernsKafka(f.Text) {
 			r.Ineffective = append(r.Ineffective, IneffectiveSetting{
 				Property: p, KafkaName: cmp.Or(clue.SettingNamed(name), clue.ReplicationFactor), Reason: "no object of the template uses this parameter",
 			})
@@ -120,7 +121,8 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 		if len(t.variants) == 0 {
 			continue
 		}
-		if variants, consumed = append(variants, t.variants...), append(consumed, t.Path); !t.isOverridden {
+		variants, consumed = append(variants, t.variants...), append(consumed, t.Path)
+		if !t.isOverridden {
 			variants = append(variants, t.variant(t.Path, nil))
 		}
 	}

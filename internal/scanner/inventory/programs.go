@@ -52,7 +52,8 @@ func (r *reader) linkPrograms() {
 func (a *Application) belongTo(programs []*Program, isCertain bool) {
 	for _, p := range programs {
 		a.Owners = Owners{append(a.Owners.roots, p.Root), isCertain}
-		if name, found := configfile.Find(a.Properties, "spring.application.name"); found && !strings.ContainsAny(name.Value, "$@") && len(programs) == 1 {
+		name, found := configfile.Find(a.Properties, "spring.application.name")
+		if found && !strings.ContainsAny(name.Value, "$@") && len(programs) == 1 {
 			p.Name = name.Value
 		}
 		if a.Line > 0 && a.isCalled(p.Name) {
@@ -76,7 +77,8 @@ func (a *Application) runs(name string) bool {
 
 // commandOf returns the binary that a source file belongs to, as api for cmd/api/main.go, or "" if all may use it.
 func (p *Program) commandOf(file string) string {
-	if parts := regex.Cached(`(?:^|/)(?:cmd|bin)/([^/]+)/`).FindStringSubmatch(strings.TrimPrefix(file, p.Root+"/")); parts != nil {
+	parts := regex.Cached(`(?:^|/)(?:cmd|bin)/([^/]+)/`).FindStringSubmatch(strings.TrimPrefix(file, p.Root+"/"))
+	if parts != nil {
 		return parts[1]
 	}
 	return ""
@@ -97,7 +99,8 @@ func (r *reader) programsNamedBy(a *Application) []*Program {
 	for _, p := range found {
 		nearness = max(nearness, clue.Nearness(p.File, a.File))
 	}
-	if found = slices.DeleteFunc(found, func(p *Program) bool { return clue.Nearness(p.File, a.File) < nearness }); len(found) == 0 {
+	found = slices.DeleteFunc(found, func(p *Program) bool { return clue.Nearness(p.File, a.File) < nearness })
+	if len(found) == 0 {
 		found = r.programsWith(func(p *Program) bool { return slices.ContainsFunc(strings.Split(p.Root, "/"), a.runs) })
 		if len(found) == 1 { // Its own folder has a name such as app.
 			found[0].Name = a.Name

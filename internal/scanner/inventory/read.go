@@ -258,7 +258,8 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 }
 
 func (r *reader) addAlertFile(file string) {
-	if r.imported[file] = true; !slices.Contains(r.AlertFiles, file) {
+	r.imported[file] = true
+	if !slices.Contains(r.AlertFiles, file) {
 		r.AlertFiles = append(r.AlertFiles, file)
 	}
 }

@@ -43,7 +43,8 @@ func (r *reader) isRendered(file string) bool {
 
 // describeRenderedZones sets the racks of a rendered Strimzi cluster.
 func (r *reader) describeRenderedZones(c *Cluster, pools []strimzi.NodePool) {
-	if c.IsRendered = slices.ContainsFunc(append([]string{c.File}, c.Files...), r.isRendered); !c.IsRendered {
+	c.IsRendered = slices.ContainsFunc(append([]string{c.File}, c.Files...), r.isRendered)
+	if !c.IsRendered {
 		return
 	}
 	var kafka *yamltree.Node
@@ -87,7 +88,8 @@ func (r *reader) renderedAutoscalerSettings(n *yamltree.Node) []Property {
 func formatFlow(n *yamltree.Node) string {
 	var parts []string
 	for i, value := range n.Values() {
-		if parts = append(parts, formatFlow(value)); n.IsMap() {
+		parts = append(parts, formatFlow(value))
+		if n.IsMap() {
 			parts[i] = n.Entries[i].Key + ": " + parts[i]
 		}
 	}
@@ -108,7 +110,8 @@ func (r *reader) importAlertRules(n *yamltree.Node) {
 		r.addAlertFile(n.File)
 		return
 	}
-	if _, isOnDisk := r.filesByPath[rendering.Origin(n.Line).File]; !isOnDisk &&
+	_, isOnDisk := r.filesByPath[rendering.Origin(n.Line).File]
+	if !isOnDisk &&
 		slices.ContainsFunc(configfile.Flatten(n.Get("spec")), func(p Property) bool { return strings.Contains(p.Value, "kafka_") }) {
 		r.note(configfile.LocationOf(n), false, "these alert rules are not evaluated; to include them, save the output of %s as a file and pass it", rendering.Tool)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // importTopicCommands imports the topics that `kafka-topics --create` commands define. They may be
@@ -82,7 +82,8 @@ func (r *reader) readOptions(command Property, variables []Property, item *yamlt
 		p := Property{Name: text[match[2]:match[3]], Value: strings.TrimRight(text[match[4]:match[5]], ",]"), Location: command.Location}
 		p.Line += strings.Count(text[:match[4]], "\n")
 		variable, _ := configfile.Find(variables, strings.Trim(p.Value, `"'${}()`))
-		if p.Value = interpolateCommand(withoutShellQuotes(p.Value), variables); variable.File != "" && variable.Value == p.Value && p.Name != "topic" {
+		p.Value = interpolateCommand(withoutShellQuotes(p.Value), variables)
+		if variable.File != "" && variable.Value == p.Value && p.Name != "topic" {
 			p.Location = variable.Location
 		}
 		options = append(options, r.resolveVariables(p, item))
@@ -108,8 +109,11 @@ func (r *reader) findLoops(script string, variables []Property) map[string][]str
 		name, text := parts[1]+parts[3], strings.NewReplacer(`"`, "", "'", "", `\`, "").Replace(parts[2]+parts[4])
 		if array, isArray := strings.CutSuffix(strings.TrimLeft(strings.TrimSpace(text), "${"), "[@]}"); isArray {
 			lists[name] = append(lists[name], lists[array]...)
-		} else if text = configfile.WithDefaults(interpolateCommand(text, variables)); !strings.ContainsAny(text, "$`#:*{") {
-			lists[name] = append(lists[name], strings.Fields(text)...)
+		} else {
+			text = configfile.WithDefaults(interpolateCommand(text, variables))
+			if !strings.ContainsAny(text, "$`#:*{") {
+				lists[name] = append(lists[name], strings.Fields(text)...)
+			}
 		}
 		lists[name] = lists[name][:min(len(lists[name]), maxLoopWords+1)]
 	}
@@ -160,7 +164,8 @@ func createdTopics(options []Property) (topics []Topic) {
 func (r *reader) addCreatedTopic(t Topic, loops map[string][]string) {
 	names := []string{configfile.WithDefaults(t.Name)}
 	if strings.ContainsAny(names[0], "${") {
-		if names = loops[strings.Trim(t.Name, "${}")]; len(names) > maxLoopWords || len(r.Topics) > maxLoopTopics {
+		names = loops[strings.Trim(t.Name, "${}")]
+		if len(names) > maxLoopWords || len(r.Topics) > maxLoopTopics {
 			names = nil
 		}
 	}

@@ -85,7 +85,8 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			r.importModuleCall(m, b, modules, depth)
 		case kind == "aws_msk_cluster" || b.Type == "module" && len(b.Labels) == 1 && findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil:
 			configuration := configurationOf(b, configurations)
-			if used = append(used, configuration); !m.isDisabled(b) {
+			used = append(used, configuration)
+			if !m.isDisabled(b) {
 				r.importMSKCluster(m, b, configuration)
 				r.importModuleTopics(m, b)
 			} else if depth == 0 && len(b.Body.Attributes["count"].Expr.Variables()) > 0 {
@@ -132,7 +133,8 @@ func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
 	switch kind := resourceType(b); {
 	case m.isDisabled(b):
 	case b.Type == "module":
-		if r.checkModuleSource(m, b); m.callsMachineModule(b) {
+		r.checkModuleSource(m, b)
+		if m.callsMachineModule(b) {
 			r.importVirtualMachines(m, b)
 		}
 	case kind == "aiven_kafka":
@@ -173,7 +175,8 @@ func (m *terraformModule) newCluster(b *hclsyntax.Block) *Cluster {
 // importHostedCluster imports the cluster of a service that chooses the number of brokers itself.
 func (r *reader) importHostedCluster(m *terraformModule, b *hclsyntax.Block, p platform) {
 	c := m.newCluster(b)
-	if c.Format = p.name; m.attribute(b.Body, "availability").Value != "SINGLE_ZONE" {
+	c.Format = p.name
+	if m.attribute(b.Body, "availability").Value != "SINGLE_ZONE" {
 		c.RackAwareness = Property{Value: "true", Location: c.Location}
 	}
 	c.applyPlatform(p, nil)
@@ -220,7 +223,8 @@ func configurationOf(cluster *hclsyntax.Block, configurations []*hclsyntax.Block
 	}
 	if arn != nil {
 		for _, variable := range arn.Variables() {
-			if reference := referenceOf(&hclsyntax.ScopeTraversalExpr{Traversal: variable}); len(reference) > 1 && reference[0] == "aws_msk_configuration" {
+			reference := referenceOf(&hclsyntax.ScopeTraversalExpr{Traversal: variable})
+			if len(reference) > 1 && reference[0] == "aws_msk_configuration" {
 				name = reference[1]
 			}
 		}
@@ -298,7 +302,8 @@ func (m *terraformModule) nestedValue(e hclsyntax.Expression, keys ...string) Pr
 func (r *reader) mskSettings(m *terraformModule, c *Cluster, cluster, configuration *hclsyntax.Block) []Property {
 	unread := configurationARN(cluster)
 	if configuration != nil {
-		if unread = findAttribute(configuration.Body, "server_properties", "configuration_server_properties", "properties"); unread == nil {
+		unread = findAttribute(configuration.Body, "server_properties", "configuration_server_properties", "properties")
+		if unread == nil {
 			return nil
 		}
 		if all, ok := m.settings(unread); ok {

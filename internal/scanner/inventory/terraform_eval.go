@@ -283,7 +283,8 @@ func (m *terraformModule) length(e hclsyntax.Expression) Property {
 	if e == nil {
 		return Property{}
 	}
-	if value := m.evaluate(e); value.IsKnown() && !value.IsNull() && value.CanIterateElements() && value.LengthInt() > 0 {
+	value := m.evaluate(e)
+	if value.IsKnown() && !value.IsNull() && value.CanIterateElements() && value.LengthInt() > 0 {
 		return countAt(value.LengthInt(), locationOf(e.Range()))
 	}
 	return Property{}
@@ -339,7 +340,8 @@ func (m *terraformModule) forEachInstance(b *hclsyntax.Block, visit func()) bool
 	if !m.meter.addInstance(b) { // Otherwise an unknown count would stand for one instance.
 		return false
 	}
-	if count, ok := Count(m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "count")); ok && count <= maxCount {
+	count, ok := Count(m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "count"))
+	if ok && count <= maxCount {
 		defer delete(m.context.Variables, "count")
 		for i := range count {
 			m.context.Variables["count"] = cty.ObjectVal(map[string]cty.Value{"index": cty.NumberIntVal(int64(i))})

@@ -13,8 +13,8 @@ import (
 	"github.com/zclconf/go-cty/cty/function"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file has the Terraform functions that read files. They see only the input files. Any other file is unknown,
@@ -118,7 +118,8 @@ func (m *terraformModule) templateAt(name string) *hclsyntax.TemplateExpr {
 // templateContext returns what a template sees. As in Terraform, it cannot call templatefile.
 func (m *terraformModule) templateContext(variables cty.Value) *hcl.EvalContext {
 	context := &hcl.EvalContext{Functions: maps.Clone(m.context.Functions)}
-	if delete(context.Functions, "templatefile"); isMap(variables) {
+	delete(context.Functions, "templatefile")
+	if isMap(variables) {
 		context.Variables = variables.AsValueMap()
 	}
 	return context
@@ -151,7 +152,8 @@ func (m *terraformModule) decode(text string) cty.Value {
 		d = &terraformDocument{value: cty.DynamicVal, lines: valueIndex{}}
 		file := m.files.sources[text]
 		if documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1}); err == nil && len(documents) == 1 {
-			if d.value = valueOfNode(documents[0]); file != "" {
+			d.value = valueOfNode(documents[0])
+			if file != "" {
 				d.lines.add(documents[0], []string{""})
 			}
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/zclconf/go-cty/cty"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file handles the inputs of Terraform modules that no file supplies, or that nothing reads.
@@ -53,7 +53,8 @@ func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value ct
 }
 
 func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, value cty.Value, owners []string) cty.Value {
-	if m.meter.chargeModule(len(object.Items), object.Range()); m.meter.moduleSteps < 0 {
+	m.meter.chargeModule(len(object.Items), object.Range())
+	if m.meter.moduleSteps < 0 {
 		return cty.DynamicVal
 	}
 	attributes := map[string]cty.Value{}
@@ -63,7 +64,8 @@ func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, v
 		name, constraint := literalText(item.KeyExpr), item.ValueExpr
 		given, isGiven := attributes[name]
 		if call, ok := constraint.(*hclsyntax.FunctionCallExpr); ok && call.Name == "optional" && len(call.Args) > 0 {
-			if constraint = call.Args[0]; len(call.Args) > 1 && (!isGiven || given.IsNull()) {
+			constraint = call.Args[0]
+			if len(call.Args) > 1 && (!isGiven || given.IsNull()) {
 				given = m.evaluate(call.Args[1])
 				m.literals.add(&yamltree.Node{Kind: yamltree.Map, Entries: []yamltree.Entry{{Key: name, Value: treeOf(call.Args[1])}}}, owners)
 			} else if !isGiven {
@@ -97,9 +99,11 @@ func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
 			continue
 		}
 		inputs = append(inputs, Property{Name: b.Labels[0], Location: locationOf(b.TypeRange)})
-		if a := b.Body.Attributes["type"]; a != nil && !slices.ContainsFunc(m.blocks, func(other *hclsyntax.Block) bool { return other.Type == "module" }) {
+		a := b.Body.Attributes["type"]
+		if a != nil && !slices.ContainsFunc(m.blocks, func(other *hclsyntax.Block) bool { return other.Type == "module" }) {
 			_ = hclsyntax.VisitAll(a.Expr, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
-				if key, isKey := node.(*hclsyntax.ObjectConsKeyExpr); isKey && literalText(key) == "replication_factor" && clue.ContainsAny(b.Labels[0], "topic", "kafka") {
+				key, isKey := node.(*hclsyntax.ObjectConsKeyExpr)
+				if isKey && literalText(key) == "replication_factor" && clue.ContainsAny(b.Labels[0], "topic", "kafka") {
 					inputs = append(inputs, Property{Name: literalText(key), Location: locationOf(key.Range())})
 				}
 				return nil
@@ -112,7 +116,8 @@ func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
 			continue
 		}
 		s := IneffectiveSetting{Property: p, KafkaName: minISRSetting, Reason: "nothing in the Terraform module reads this input"}
-		if s.Value = unresolvedValue; parts[1] != "" {
+		s.Value = unresolvedValue
+		if parts[1] != "" {
 			s.KafkaName = defaultReplicasSetting
 		}
 		found = append(found, s)

@@ -261,7 +261,8 @@ func formattedBytes(arguments []cty.Value) (total int) {
 	for _, verb := range regex.Cached(`%[-+# ]*(\d*)(?:\.(\d*))?(\[?)`).FindAllStringSubmatch(knownString(arguments[0]), -1) {
 		width, _ := strconv.ParseInt(verb[1], 10, 32) // A number that is out of range yields the largest one.
 		precision, _ := strconv.ParseInt(verb[2], 10, 32)
-		if total += int(width + precision); verb[3] != "" {
+		total += int(width + precision)
+		if verb[3] != "" {
 			total += (maxExpressionSteps - sizes.expressionSteps) * bytesPerStep
 		}
 	}

@@ -92,7 +92,8 @@ func literalText(e hclsyntax.Expression) string {
 			return literalText(e.Parts[0])
 		}
 	case *hclsyntax.LiteralValueExpr:
-		if v := e.Val; v.Type() != cty.Number || v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits {
+		v := e.Val
+		if v.Type() != cty.Number || v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits {
 			return textOf(v)
 		}
 	}
@@ -268,7 +269,8 @@ func (m *terraformModule) settingsOfParts(parts []hclsyntax.Expression) (all []P
 	for _, part := range parts {
 		at := locationOf(part.Range())
 		for line := range strings.Lines(textOf(m.evaluate(part))) {
-			if text.WriteString(line); strings.TrimSpace(line) != "" {
+			text.WriteString(line)
+			if strings.TrimSpace(line) != "" {
 				origins[len(origins)-1] = at
 			}
 			if strings.HasSuffix(line, "\n") {

@@ -76,7 +76,8 @@ func findOnlySubnet(files []File) Property {
 			continue
 		}
 		for i, line := range strings.Split(f.Text, "\n") {
-			if parts := regex.Cached(`^(?:[^#/]*[\s{])?subnet(?:_id)?s\s*=\s*(.*\S)`).FindStringSubmatch(line); parts != nil {
+			parts := regex.Cached(`^(?:[^#/]*[\s{])?subnet(?:_id)?s\s*=\s*(.*\S)`).FindStringSubmatch(line)
+			if parts != nil {
 				lists = append(lists, Property{Value: parts[1], Location: configfile.Location{File: f.Path, Line: i + 1}})
 			}
 		}

@@ -24,7 +24,8 @@ func (c *Cluster) deriveZonesOfMSK() {
 	if c.RackCount.Value != "" || !isKnown || fitsFew == (brokers%many == 0) {
 		return
 	}
-	if c.RackCount = countAt(many, c.Brokers.Location); fitsFew {
+	c.RackCount = countAt(many, c.Brokers.Location)
+	if fitsFew {
 		// The files do not show whether AWS keeps its controllers in the same two zones.
 		c.RackCount, c.Controllers = countAt(few, c.Brokers.Location), Property{}
 	}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A Workspace is one of the environments that a Terraform module tells apart by their names.
@@ -177,7 +177,8 @@ func (u *selectorUses) addNode(m *terraformModule, node hclsyntax.Node, isValida
 		}
 		v := m.evaluate(other)
 		u.isDecisive = u.isDecisive || !isValidation
-		if u.values = append(u.values, knownString(v)); v.IsKnown() && !v.IsNull() && v.CanIterateElements() {
+		u.values = append(u.values, knownString(v))
+		if v.IsKnown() && !v.IsNull() && v.CanIterateElements() {
 			for key, item := range v.Elements() {
 				u.values, u.isComplete = append(u.values, cmp.Or(knownString(key), knownString(item))), u.isComplete || isComplete
 			}

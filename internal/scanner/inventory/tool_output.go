@@ -81,7 +81,8 @@ func (r *reader) addDescribedCluster(f File, brokerIDCount int, settings []Prope
 		return
 	}
 	c := r.Clusters[i]
-	if c.MinBrokers = max(c.MinBrokers, brokerIDCount); len(settings) > 0 {
+	c.MinBrokers = max(c.MinBrokers, brokerIDCount)
+	if len(settings) > 0 {
 		c.describeSettings([]node{{Location: c.Location, settings: slices.DeleteFunc(settings, func(p Property) bool { return p.Value == "null" || p.Value == "" })}})
 	}
 }
@@ -99,7 +100,8 @@ func (r *reader) importGroupDescriptions(f File) {
 	shareRow, isShare := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+([\d-]+)`), false
 	for i, line := range strings.Split(f.Text, "\n") {
 		parts := row.FindStringSubmatch(line)
-		if isShare = strings.Contains(line, " START-OFFSET") || isShare && !strings.HasPrefix(line, "GROUP "); isShare {
+		isShare = strings.Contains(line, " START-OFFSET") || isShare && !strings.HasPrefix(line, "GROUP ")
+		if isShare {
 			parts = shareRow.FindStringSubmatch(line)
 		}
 		if parts == nil {

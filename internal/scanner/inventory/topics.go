@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // A topicFormat describes how a platform or tool defines topics. A path separates its keys with
@@ -69,7 +69,8 @@ func topicFormats() []topicFormat {
 
 // matches reports whether a document has the format.
 func (f *topicFormat) matches(n *yamltree.Node) bool {
-	if kind := n.Get("kind").TrimmedText(); f.marker == "" {
+	kind := n.Get("kind").TrimmedText()
+	if f.marker == "" {
 		return kind != "" && slices.Contains(strings.Fields(f.kinds), kind) && strings.Contains(n.Get("apiVersion").TrimmedText(), f.group)
 	}
 	return n.Get("kind") == nil && nodeAt(n, f.marker) != nil
@@ -116,11 +117,13 @@ func (r *reader) importTopics(n *yamltree.Node) {
 	f := &r.topicFormats[i]
 	for _, e := range entriesAt(n, f.definitions) {
 		t := r.readTopic(f, e.Value, nil)
-		if t.Name = cmp.Or(t.Name, e.Key, nameOf(n)); t.ReplicationFactor.Value == "" {
+		t.Name = cmp.Or(t.Name, e.Key, nameOf(n))
+		if t.ReplicationFactor.Value == "" {
 			t.ReplicationFactor = configfile.PropertyOf(nodeAt(nodeAt(n, f.inherited), replicasKeys), "replicas")
 		}
 		// Many files list topics, and a Knative sink may use one. Only a size shows that a topic is created.
-		if isList := f.marker != "" || n.Get("kind").HasText("KafkaSink"); t.Name == "" || isList && (t.Partitions.Value == "" || t.ReplicationFactor.Value == "") {
+		isList := f.marker != "" || n.Get("kind").HasText("KafkaSink")
+		if t.Name == "" || isList && (t.Partitions.Value == "" || t.ReplicationFactor.Value == "") {
 			continue
 		}
 		t.Namespace = n.Get("metadata", "namespace").TrimmedText()
@@ -151,7 +154,8 @@ func (r *reader) readTopic(f *topicFormat, n, item *yamltree.Node) Topic {
 	}
 	config := nodeAt(fields, topicSettingsKeys)
 	if expression := config.TrimmedText(); expression != "" { // The whole map is a variable, or is encoded.
-		if config = r.findVariable(variableIn(expression), n.File, item); config == nil && !strings.Contains(expression, "default(") {
+		config = r.findVariable(variableIn(expression), n.File, item)
+		if config == nil && !strings.Contains(expression, "default(") {
 			t.Settings = unresolvedSettings(t.Location, minISRSetting)
 		}
 	}
@@ -194,7 +198,8 @@ func (r *reader) asTopicSetting(p Property) (setting Property, ok bool) {
 
 // terraformTopicFormat returns the format of a Terraform resource. ok is false if it defines no topic.
 func (r *reader) terraformTopicFormat(resource string) (f topicFormat, ok bool) {
-	if i := slices.IndexFunc(r.topicFormats, func(f topicFormat) bool { return f.terraform == resource }); i >= 0 && resource != "" {
+	i := slices.IndexFunc(r.topicFormats, func(f topicFormat) bool { return f.terraform == resource })
+	if i >= 0 && resource != "" {
 		return r.topicFormats[i], true
 	}
 	return topicFormat{}, strings.HasSuffix(resource, "kafka_topic")
@@ -250,7 +255,10 @@ func (r *reader) addAnsibleTopic(t Topic, isTask bool) {
 	if i, isKnown := r.ansibleTopics[key]; !isKnown || i >= len(r.Topics) || r.Topics[i].Name != t.Name { // A command may have deleted it.
 		r.ansibleTopics[key] = len(r.Topics)
 		r.addTopic(t)
-	} else if r.imported[t.File] = true; isTask {
-		r.Topics[i] = t
+	} else {
+		r.imported[t.File] = true
+		if isTask {
+			r.Topics[i] = t
+		}
 	}
 }

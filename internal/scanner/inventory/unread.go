@@ -20,7 +20,8 @@ func (r *reader) isProse(f File) bool { return !f.IsNamed && len(r.files) > 1 &&
 // noteUnreadable reports a file that could not be parsed, if it can hold settings of Kafka. The address of the
 // brokers in a template is not enough.
 func (r *reader) noteUnreadable(f File, err error) {
-	if r.imported[f.Path] = true; r.isProse(f) {
+	r.imported[f.Path] = true
+	if r.isProse(f) {
 		return
 	}
 	isTemplate := errors.Is(err, configfile.ErrTemplate) || path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text)
@@ -153,7 +154,8 @@ func (r *reader) markUnreadBrokerSettings() {
 // markUnreadDefaultReplication gives a cluster an unresolved default.replication.factor if its absence does not show
 // that Kafka's default applies: the files mention it in another form, or configure an Ansible role that they lack.
 func (r *reader) markUnreadDefaultReplication(c *Cluster, isRead map[Property]bool) {
-	if _, isSet := configfile.Find(slices.Concat(c.Settings, c.Conflicts), defaultReplicasSetting); isSet || c.Format == ToolOutput {
+	_, isSet := configfile.Find(slices.Concat(c.Settings, c.Conflicts), defaultReplicasSetting)
+	if isSet || c.Format == ToolOutput {
 		return
 	}
 	if c.Format == ansibleFormat && !c.hasContainer && !slices.ContainsFunc(c.Files, func(file string) bool { return path.Ext(file) == ".j2" }) {
@@ -167,7 +169,8 @@ func (r *reader) markUnreadDefaultReplication(c *Cluster, isRead map[Property]bo
 		}
 		for line := range strings.Lines(strings.ToLower(r.filesByPath[path.Clean(file)].Text)) {
 			code, _, _ := strings.Cut(line, "#")
-			if at.Line++; clue.ContainsAny(code, defaultReplicasSetting, "default_replication_factor") {
+			at.Line++
+			if clue.ContainsAny(code, defaultReplicasSetting, "default_replication_factor") {
 				c.Settings = append(c.Settings, unresolvedSettings(at, defaultReplicasSetting)...)
 				return
 			}

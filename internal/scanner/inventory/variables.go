@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file reads YAML in which a deployment tool fills in a few values, as with Jinja and Handlebars.
@@ -89,7 +89,8 @@ func variableIn(expression string) string {
 	}
 	parts := strings.Split(strings.Trim(expression, "{}- "), "|")
 	for _, filter := range parts[1:] {
-		if name, _, _ := strings.Cut(strings.TrimSpace(filter), "("); !slices.Contains([]string{"int", "lower", "string", "bool", "quote", "default"}, name) {
+		name, _, _ := strings.Cut(strings.TrimSpace(filter), "(")
+		if !slices.Contains([]string{"int", "lower", "string", "bool", "quote", "default"}, name) {
 			return ""
 		}
 	}
@@ -220,8 +221,10 @@ func (r *reader) collectAnsibleVariables() {
 // documentAt returns the first document of a YAML file, or nil. Importing the file reports its errors.
 func (r *reader) documentAt(name string) *yamltree.Node {
 	n, isCached := r.documents[name]
-	if f, exists := r.filesByPath[name]; exists && !isCached && len(f.Text) <= configfile.MaxBytes && configfile.IsYAML(name, f.Text) {
-		if documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}); len(documents) > 0 {
+	f, exists := r.filesByPath[name]
+	if exists && !isCached && len(f.Text) <= configfile.MaxBytes && configfile.IsYAML(name, f.Text) {
+		documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
+		if len(documents) > 0 {
 			n = documents[0]
 		}
 		r.documents[name] = n

@@ -167,7 +167,8 @@ func (r *reader) evaluatedLines(f File) map[int]bool {
 	}
 	isEvaluated := map[int]bool{0: true} // A tfvars file has no blocks.
 	for i, line := range strings.Split(f.Text, "\n") {
-		if isEvaluated[i+1] = isEvaluated[i]; regex.Cached(`^(?:locals|variable|resource|module|data)\b.*\{`).MatchString(line) {
+		isEvaluated[i+1] = isEvaluated[i]
+		if regex.Cached(`^(?:locals|variable|resource|module|data)\b.*\{`).MatchString(line) {
 			isEvaluated[i+1] = regex.Cached(`^(?:locals|variable|resource +"\w*kafka_topic")`).MatchString(line)
 		}
 	}

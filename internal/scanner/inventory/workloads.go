@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A workload is a Kubernetes resource that runs pods, or a part of one.
@@ -79,7 +79,8 @@ func (r *reader) findConfigMaps(w *workload) {
 func (r *reader) variablesOf(container *yamltree.Node) (found []Property) {
 	found = configfile.FlattenAs(container.Get("env"), "env")
 	for _, variable := range container.Get("env").Values() {
-		if name := variable.Get("name").TrimmedText(); variable.Get("valueFrom") != nil {
+		name := variable.Get("name").TrimmedText()
+		if variable.Get("valueFrom") != nil {
 			reference := variable.Get("valueFrom", "configMapKeyRef")
 			configMap := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").TrimmedText(), "?"), variable.File)
 			value := configMap.Get("data", reference.Get("key").TrimmedText())
@@ -119,7 +120,8 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		return b, false
 	}
 	containers := slices.Clone(w.containers)
-	if i := slices.IndexFunc(containers, func(n *yamltree.Node) bool { return isBrokerImage(n.Get("image").TrimmedText()) }); i > 0 {
+	i := slices.IndexFunc(containers, func(n *yamltree.Node) bool { return isBrokerImage(n.Get("image").TrimmedText()) })
+	if i > 0 {
 		containers[0], containers[i] = containers[i], containers[0] // A sidecar shares the ConfigMaps of the broker.
 	}
 	for _, container := range containers {
@@ -188,7 +190,8 @@ func (w *workload) selectFiles(files []yamltree.Entry) []yamltree.Entry {
 		return files
 	}
 	text := wordsOf(w.pod)
-	if named := slices.DeleteFunc(slices.Clone(files), func(e yamltree.Entry) bool { return !strings.Contains(text, e.Key) }); len(named) > 0 {
+	named := slices.DeleteFunc(slices.Clone(files), func(e yamltree.Entry) bool { return !strings.Contains(text, e.Key) })
+	if len(named) > 0 {
 		return named
 	}
 	return files
@@ -303,7 +306,8 @@ func (b *brokerWorkload) canJoin(others []brokerWorkload) bool {
 func (r *reader) importBrokerWorkloads(all []brokerWorkload) {
 	var sets [][]brokerWorkload
 	for _, b := range all {
-		if r.imported[b.resource.File] = true; b.replicas.Value == "0" {
+		r.imported[b.resource.File] = true
+		if b.replicas.Value == "0" {
 			continue
 		}
 		if i := slices.IndexFunc(sets, b.canJoin); i >= 0 {
@@ -334,7 +338,8 @@ func (r *reader) addWorkloadCluster(set []brokerWorkload) {
 		if !b.isBroker() {
 			continue
 		}
-		if brokers = append(brokers, b.node); len(brokers) == 1 {
+		brokers = append(brokers, b.node)
+		if len(brokers) == 1 {
 			c.Name, c.Format, c.Location, c.Version = b.name, kindOf(b.resource), b.Location, versionOfImage(b.image)
 		}
 		c.Brokers, c.RackAwareness = addCounts(c.Brokers, b.replicas), firstPresent(c.RackAwareness, b.rack)

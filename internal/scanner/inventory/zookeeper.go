@@ -21,7 +21,8 @@ func (c *Cluster) FindZooKeeper() (at configfile.Location, found bool) {
 // zooKeeperOfMSK returns an MSK version if it selects ZooKeeper. The 3.x versions with KRaft are named
 // like 3.7.x.kraft.
 func zooKeeperOfMSK(version Property) Property {
-	if v := version.Value; !strings.Contains(v, "kraft") && (strings.HasPrefix(v, "2.") || strings.HasPrefix(v, "3.")) {
+	v := version.Value
+	if !strings.Contains(v, "kraft") && (strings.HasPrefix(v, "2.") || strings.HasPrefix(v, "3.")) {
 		return version
 	}
 	return Property{}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // unknownValue replaces a value that the files do not give. The inventory treats a placeholder as unresolved.
@@ -108,7 +108,8 @@ func (b *builder) addFile(at configfile.Location, name string) {
 }
 
 func (b *builder) addUnreadFile(at configfile.Location, name string, err error) {
-	if b.lacksFile = true; !b.search.Exists(name) {
+	b.lacksFile = true
+	if !b.search.Exists(name) {
 		b.gaps = append(b.gaps, gap{Location: at, reason: "the values file " + name + " does not exist"})
 		return
 	}
@@ -206,7 +207,8 @@ func (b *builder) finish() {
 	for i := range b.RemoteCharts {
 		b.RemoteCharts[i].IsIncomplete = len(b.gaps) > 0
 	}
-	if b.noteGaps(); !b.ConcernsKafka {
+	b.noteGaps()
+	if !b.ConcernsKafka {
 		b.digestRelease()
 	}
 	if b.lacksFile {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // A chart is a folder with a Chart.yaml.
@@ -38,7 +38,8 @@ func (s *search) loadCharts() {
 		}
 	}
 	for _, c := range s.chartList {
-		if parent := s.charts[path.Dir(path.Dir(c.folder))]; parent != nil && path.Base(path.Dir(c.folder)) == "charts" {
+		parent := s.charts[path.Dir(path.Dir(c.folder))]
+		if parent != nil && path.Base(path.Dir(c.folder)) == "charts" {
 			parent.vendored, c.isDependency = append(parent.vendored, c), true
 		}
 	}
@@ -117,7 +118,8 @@ func (s *search) chartOf(parent *chart, dependency *yamltree.Node) *chart {
 // archiveOf returns the archive in the charts folder that has a subchart, or "".
 func (c *chart) archiveOf(name string) string {
 	for _, file := range c.files {
-		if archived, _ := splitArchiveName(file); archived == name && name != "" && path.Dir(file) == path.Join(c.folder, "charts") {
+		archived, _ := splitArchiveName(file)
+		if archived == name && name != "" && path.Dir(file) == path.Join(c.folder, "charts") {
 			return file
 		}
 	}
@@ -162,7 +164,8 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChart {
 	name, version := dependency.Get("name").TrimmedText(), dependency.Get("version")
 	isRange := version == nil || strings.ContainsAny(version.Text, "^~*xX<>|") || strings.Count(version.Text, ".") < 2
-	if i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) }); i >= 0 && isRange {
+	i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) })
+	if i >= 0 && isRange {
 		version = cmp.Or(c.locked[i].Get("version"), version)
 	}
 	remote := inventory.RemoteChart{
@@ -182,7 +185,8 @@ func keyOf(dependency *yamltree.Node) string {
 // resolveChart adds the files and the dependencies of the release's own chart.
 func (b *builder) resolveChart(c *chart) {
 	b.search.isUsed[c.folder] = b.search.isUsed[c.folder] || !b.isTrial
-	if b.IsParent = c.isParent; c.isIncompleteBitnamiKafka() {
+	b.IsParent = c.isParent
+	if c.isIncompleteBitnamiKafka() {
 		version := cmp.Or(c.metadata.Get("version"), c.metadata)
 		b.Chart, b.Inputs, b.ConcernsKafka = "", append(b.Inputs, c.files...), true
 		b.RemoteCharts = []inventory.RemoteChart{{
@@ -192,7 +196,8 @@ func (b *builder) resolveChart(c *chart) {
 		return
 	}
 	w := dependencyWalk{builder: b, tags: b.values.MergedOver(c.values).Get("tags")}
-	if w.visit(c, "", b.values, nil); !c.hasTemplates && len(b.LinkedCharts) == 0 {
+	w.visit(c, "", b.values, nil)
+	if !c.hasTemplates && len(b.LinkedCharts) == 0 {
 		b.Chart, b.gaps = "", append(b.gaps, c.problems...)
 	}
 }
@@ -244,7 +249,8 @@ const maxVisits = 1000
 
 // visit adds a chart whose values are under a prefix such as "kafka.".
 func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node, parents []*chart) {
-	if w.visits++; w.visits > maxVisits || slices.Contains(parents, c) {
+	w.visits++
+	if w.visits > maxVisits || slices.Contains(parents, c) {
 		w.addGap(w.Location, "the dependencies of the chart form a cycle, or there are more than %d", maxVisits)
 		return
 	}
@@ -308,7 +314,8 @@ func (w *dependencyWalk) isEnabled(dependency, values *yamltree.Node, sub *chart
 		if value == "" && sub != nil && keys[0] == keyOf(dependency) {
 			value = configfile.ValueAt(sub.values, keys[1:]...).Value
 		}
-		if value = strings.ToLower(value); value == "true" || value == "false" {
+		value = strings.ToLower(value)
+		if value == "true" || value == "false" {
 			return value == "true"
 		}
 	}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file loads Helmfile's state files, in the order that "Writing Helmfile" in its documentation describes.
@@ -102,7 +102,8 @@ func (h helmfile) addEnvironments() {
 	}
 	for _, environment := range environments {
 		own := h
-		if own.environment = environment; environment == first.environment {
+		own.environment = environment
+		if environment == first.environment {
 			own = first
 		} else {
 			own.load(h.name, 0)
@@ -122,7 +123,8 @@ func (h *helmfile) resolve(name string) string { return path.Join(path.Dir(h.nam
 func (h *helmfile) load(name string, depth int) {
 	h.search.isLoaded[name], h.inputs = true, append(h.inputs, name)
 	text, err := h.search.Read(name)
-	if h.search.loadCount++; depth > maxHelmfileDepth || h.search.loadCount > maxHelmfileLoads {
+	h.search.loadCount++
+	if depth > maxHelmfileDepth || h.search.loadCount > maxHelmfileLoads {
 		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "the Helmfiles include each other too often").withText(text))
 		return
 	} else if err != nil {
@@ -145,7 +147,8 @@ func (h *helmfile) load(name string, depth int) {
 			h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(document))
 		}
 		h.skipped, h.inputs = append(h.skipped, e.skipped...), append(h.inputs, e.inputs...)
-		if h.apply(e.root, depth); len(e.skipped) == 0 && err == nil {
+		h.apply(e.root, depth)
+		if len(e.skipped) == 0 && err == nil {
 			h.unused = append(h.unused, h.findSwitchedOff(document)...)
 		}
 	}
@@ -156,7 +159,8 @@ func (h *helmfile) load(name string, depth int) {
 func (h *helmfile) findSwitchedOff(document string) (names []string) {
 	for _, block := range regex.Cached(`\{\{-? *if (?:not )?\.Values[\w.]+ *-?\}\}((?:\s*- [\w./-]+)+)\s*\{\{`).FindAllStringSubmatch(document, -1) {
 		for word := range strings.FieldsSeq(block[1]) {
-			if name := h.resolve(word); h.search.Exists(name) && strings.Contains(document, "environments:") && !stage.IsProduction(word) {
+			name := h.resolve(word)
+			if h.search.Exists(name) && strings.Contains(document, "environments:") && !stage.IsProduction(word) {
 				names = append(names, name)
 			}
 		}
@@ -218,7 +222,8 @@ func (h *helmfile) readValues(name string, state *yamltree.Node, release Templat
 	if text, readErr := h.search.Read(name); readErr == nil && path.Ext(name) == ".gotmpl" {
 		return h.search.evaluate(Template{File: name, Text: text, Folder: path.Dir(name), Environment: h.environment, Release: release}, state)
 	}
-	if e.root, err = h.search.readMap(name); e.root.Get("sops") != nil { // SOPS encrypts the values, but not the keys.
+	e.root, err = h.search.readMap(name)
+	if e.root.Get("sops") != nil { // SOPS encrypts the values, but not the keys.
 		e.root = e.root.Transformed(func(n *yamltree.Node) {
 			if strings.HasPrefix(n.Text, "ENC[") {
 				n.Text = unknownValue

@@ -21,7 +21,8 @@ func (h *helmfile) addReleases() {
 				line = max(line, n.Line)
 			}
 		}
-		if parts[line] = append(parts[line], g); line == 0 || strings.Contains(g.text, "- name:") {
+		parts[line] = append(parts[line], g)
+		if line == 0 || strings.Contains(g.text, "- name:") {
 			h.noteUnassigned(g)
 		}
 	}
@@ -53,7 +54,8 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 		return
 	}
 	b := h.search.newBuilder("Helmfile", configfile.LocationOf(n), own.Name, own.Namespace)
-	if b.Entry, b.Inputs, b.gaps = h.name, slices.Clone(h.inputs), slices.Concat(skipped, h.unread); h.environment != defaultEnvironment {
+	b.Entry, b.Inputs, b.gaps = h.name, slices.Clone(h.inputs), slices.Concat(skipped, h.unread)
+	if h.environment != defaultEnvironment {
 		b.Names = []string{h.environment}
 	}
 	if strings.Contains(path.Base(own.Chart), unknownValue) {
@@ -69,7 +71,8 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 	for _, item := range slices.Concat(h.expand(n.Get("setTemplate"), own).ItemsOrNil(), n.Get("set").ItemsOrNil()) {
 		b.set(item.Get("name").TrimmedText(), item.Get("value"), false)
 	}
-	if b.finish(); b.ConcernsKafka {
+	b.finish()
+	if b.ConcernsKafka {
 		for _, g := range h.missing {
 			h.search.addNote(b.NoteAbout(g.Location, g.reason, false))
 		}
@@ -85,7 +88,8 @@ func (h *helmfile) isInstalled(n *yamltree.Node, release TemplateRelease) bool {
 // expand evaluates the strings in a field of a release, which Helmfile treats as templates of their own.
 func (h *helmfile) expand(field *yamltree.Node, release TemplateRelease) *yamltree.Node {
 	return field.Transformed(func(n *yamltree.Node) {
-		if n.Text = strings.ReplaceAll(n.Text, "{{ .Release.Name }}", release.Name); !isTemplated(n.Text) { // The usual case needs no process.
+		n.Text = strings.ReplaceAll(n.Text, "{{ .Release.Name }}", release.Name)
+		if !isTemplated(n.Text) { // The usual case needs no process.
 			return
 		}
 		state := replaceText(h.state(), unknownValue, UnknownOutput)
@@ -112,7 +116,8 @@ func (h *helmfile) repositoryOf(chart string) string {
 func (h *helmfile) addValues(b *builder, item *yamltree.Node, release TemplateRelease, isOptional bool) {
 	if item.TrimmedText() == "" {
 		earlier := b.values
-		if b.addInline(item); earlier != nil && item.IsMap() { // A further key belongs in the values file, not in a generated map.
+		b.addInline(item)
+		if earlier != nil && item.IsMap() { // A further key belongs in the values file, not in a generated map.
 			b.values.Position = earlier.Position
 		}
 		return

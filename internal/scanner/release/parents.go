@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -37,7 +37,8 @@ func (s *search) findEnvironmentKey(c *chart, names []string) (key string, files
 			if own == "" || p.Value != own {
 				continue
 			}
-			if byKey[p.Name] = append(byKey[p.Name], name); len(byKey[p.Name]) > max(1, len(files)) {
+			byKey[p.Name] = append(byKey[p.Name], name)
+			if len(byKey[p.Name]) > max(1, len(files)) {
 				key, files = p.Name, byKey[p.Name]
 			}
 		}
@@ -60,7 +61,8 @@ func (s *search) withoutSwitchedOff(c *chart, names []string) (kept []string) {
 	}
 	var unused []string
 	for _, name := range names {
-		if isOwn := path.Dir(name) == c.folder; isOwn && (s.hasParentWith(path.Base(name)) || len(parents) > 1 && !stage.IsProduction(path.Base(name))) {
+		isOwn := path.Dir(name) == c.folder
+		if isOwn && (s.hasParentWith(path.Base(name)) || len(parents) > 1 && !stage.IsProduction(path.Base(name))) {
 			unused = append(unused, name)
 		} else {
 			kept = append(kept, name)

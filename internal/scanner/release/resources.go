@@ -25,7 +25,8 @@ func (s *search) findResources() {
 			continue
 		}
 		documents, err := s.Parse(f.Path, f.Text)
-		if all = append(all, documents...); err != nil && isYAML(f.Path) && clue.ContainsAny(f.Text, "kind: Helm", "kind: Application") {
+		all = append(all, documents...)
+		if err != nil && isYAML(f.Path) && clue.ContainsAny(f.Text, "kind: Helm", "kind: Application") {
 			s.noteSkipped(newGap(configfile.Location{File: f.Path}, "%v", err), s.mayInstallKafka(f.Text))
 		}
 	}
@@ -111,7 +112,8 @@ func (s *search) findKustomizeReleases(name string) {
 func (s *search) findFleetReleases(name string) {
 	n, err := s.readMap(name)
 	folder, targets := path.Dir(name), n.Get("targetCustomizations").ItemsOrNil()
-	if text, _ := s.Read(name); err != nil { // The chart is in the same folder by default.
+	text, _ := s.Read(name)
+	if err != nil { // The chart is in the same folder by default.
 		s.noteSkipped(newGap(configfile.Location{File: name}, "%v", err), s.mayInstallKafka("chart: "+folder+"\n"+text))
 	}
 	if len(targets) == 0 {
@@ -125,7 +127,8 @@ func (s *search) findFleetReleases(name string) {
 		chart := helm.Get("chart").TrimmedText()
 		b := s.newBuilder("Fleet", configfile.LocationOf(helm), cmp.Or(helm.Get("releaseName").TrimmedText(), path.Base(folder)),
 			cmp.Or(n.Get("namespace"), n.Get("defaultNamespace")).TrimmedText())
-		if b.Inputs = []string{name}; target != nil {
+		b.Inputs = []string{name}
+		if target != nil {
 			b.Names = []string{target.Get("name").TrimmedText()}
 		}
 		if helm.Get("repo") != nil || !b.useLocalChart(path.Join(folder, chart)) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A helmCommand is a `helm install` or `helm upgrade` in a shell script. A variable in it is written as ${NAME}.
@@ -55,7 +55,8 @@ func commandsOf(file, text string) (commands [][]*yamltree.Node) {
 	}
 	var words []*yamltree.Node
 	for i, line := range strings.Split(text, "\n") {
-		if parts := regex.Cached(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`).FindStringSubmatch(line); parts != nil {
+		parts := regex.Cached(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`).FindStringSubmatch(line)
+		if parts != nil {
 			variables[parts[1]] = parts[2]
 		}
 		line, _, _ = strings.Cut(" "+line, " #")
@@ -99,7 +100,8 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 	}
 	chart := positional[min(nameIndex+1, len(positional)-1)]
 	c := &helmCommand{Location: configfile.LocationOf(words[0]), chart: chart, flags: flags}
-	if c.name = cmp.Or(flags.Get("--name").TrimmedText(), positional[nameIndex]); c.name == chart || strings.Contains(c.name, "$") {
+	c.name = cmp.Or(flags.Get("--name").TrimmedText(), positional[nameIndex])
+	if c.name == chart || strings.Contains(c.name, "$") {
 		c.name = path.Base(chart)
 	}
 	return c
@@ -149,7 +151,8 @@ func (s *search) expandCommand(c *helmCommand) (all []*helmCommand) {
 func (s *search) addCommand(c *helmCommand) {
 	b := s.newBuilder(helmTool, c.Location, c.name, "")
 	b.Names = append(b.Names, c.names...)
-	if namespace := cmp.Or(c.flags.Get("-n"), c.flags.Get("--namespace")).TrimmedText(); !strings.Contains(namespace, "$") {
+	namespace := cmp.Or(c.flags.Get("-n"), c.flags.Get("--namespace")).TrimmedText()
+	if !strings.Contains(namespace, "$") {
 		b.Namespace = namespace
 	}
 	switch chart := withoutFolderVariable(c.chart); {
@@ -185,7 +188,8 @@ func (b *builder) finishLocalCommand(c *helmCommand, hasLiteral, hasVariableFile
 		}
 	case !hasLiteral && (len(b.Inputs) == 0 || b.search.isUsed[b.Entry]):
 	default:
-		if b.Base, b.isTrial = b.Chart, stage.IsNonProduction(ownPart(c.File, b.Chart)); b.isTrial {
+		b.Base, b.isTrial = b.Chart, stage.IsNonProduction(ownPart(c.File, b.Chart))
+		if b.isTrial {
 			b.Entry = c.File
 		}
 		b.finish()

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file reads the output of Helmfile's templates, and locates each value at the line that has supplied it.
@@ -103,7 +103,8 @@ func findSupplied(n *yamltree.Node, key string, isSupplied func(n *yamltree.Node
 		return
 	}
 	for i, child := range n.Values() {
-		if key = ""; n.IsMap() {
+		key = ""
+		if n.IsMap() {
 			key = n.Entries[i].Key
 		}
 		findSupplied(child, key, isSupplied)
@@ -148,7 +149,8 @@ func sourceInState(state, n *yamltree.Node, key string, line TemplateLine) *yaml
 			}
 		}
 	}
-	if visit(state); len(found) != 1 {
+	visit(state)
+	if len(found) != 1 {
 		return nil
 	}
 	return found[0]

@@ -10,10 +10,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // This file finds the releases that no deployment tool defines: a chart with each values file that
@@ -129,7 +129,8 @@ func (s *search) addVariant(c *chart, folder string, files []string, hasSections
 		entry = path.Join(folder, "Chart.yaml")
 	}
 	b := s.newBuilder(helmTool, configfile.Location{File: entry}, strings.Trim(path.Base(folder), "./"), "")
-	if b.Base = folder; c != nil {
+	b.Base = folder
+	if c != nil {
 		b.Chart, b.Name = folder, c.name
 	}
 	for _, name := range files {
@@ -224,8 +225,10 @@ func (s *search) ownersOf(name string, values *yamltree.Node, charts []*chart) (
 func (s *search) sectionOwnersOf(values *yamltree.Node, charts []*chart) (owners []*chart) {
 	byFolder := map[string][]*chart{}
 	for _, c := range charts {
-		if folder := path.Dir(c.folder); !c.isDependency && c.sectionIn(values) != "" {
-			if byFolder[folder] = append(byFolder[folder], c); len(byFolder[folder]) > max(1, len(owners)) {
+		folder := path.Dir(c.folder)
+		if !c.isDependency && c.sectionIn(values) != "" {
+			byFolder[folder] = append(byFolder[folder], c)
+			if len(byFolder[folder]) > max(1, len(owners)) {
 				owners = byFolder[folder]
 			}
 		}

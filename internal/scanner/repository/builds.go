@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // This file finds the programs that nothing builds or deploys, although the repository builds images of others, and
@@ -145,7 +145,8 @@ func (r *Repository) isTop(folder string) bool {
 func isCopiedBy(dockerfile inventory.File, file string) bool {
 	for _, parts := range regex.Cached(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`).FindAllStringSubmatch(dockerfile.Text, -1) {
 		for context := dockerfile.Path; context != path.Dir(context); {
-			if context = path.Dir(context); path.Join(context, parts[1]) == path.Clean(file) {
+			context = path.Dir(context)
+			if path.Join(context, parts[1]) == path.Clean(file) {
 				return true
 			}
 		}

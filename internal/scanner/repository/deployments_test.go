@@ -17,9 +17,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 func TestMain(m *testing.M) {
@@ -125,7 +125,8 @@ func TestEditIsRenderedAgain(t *testing.T) {
 		{"overlays", "overlays/prod/kustomization.yaml", "value: 2", "value: 4", "berths=4 at overlays/prod/kustomization.yaml:7"},
 	} {
 		d := loadDeployment(t, c.archive, nil)
-		if got := d.describe(map[string]string{d.root + c.file: strings.Replace(d.files[c.file], c.from, c.to, 1)}); !slices.Contains(got, c.want) {
+		got := d.describe(map[string]string{d.root + c.file: strings.Replace(d.files[c.file], c.from, c.to, 1)})
+		if !slices.Contains(got, c.want) {
 			t.Errorf("%s: %q lacks %q", c.archive, got, c.want)
 		}
 		d.check()
@@ -189,7 +190,8 @@ func TestNotesQuoteNoValues(t *testing.T) {
 	files["a/values.yaml"] = "password: '\"hunter2\"'\n"
 	files["k/kustomization.yaml"] = "resources: ['https://user:hunter2@git.invalid/kafka', 'user:hunter2@git.invalid/kafka.git']\n"
 	files["p/kustomization.yaml"] = "patches: [{patch: 'kafka hunter2'}]\n"
-	if _, notes := loadDeployment(t, "own-chart", files).resolve(nil); len(notes) != 3 || strings.Contains(fmt.Sprint(notes), "hunter2") {
+	_, notes := loadDeployment(t, "own-chart", files).resolve(nil)
+	if len(notes) != 3 || strings.Contains(fmt.Sprint(notes), "hunter2") {
 		t.Errorf("got %v", notes)
 	}
 }
@@ -200,7 +202,8 @@ func TestNotesNameTheMissingValueOrDependency(t *testing.T) {
 	maps.Copy(files, chartWith("b", "kind: KafkaTopic\nspec:\n  {{ include \"shared.resources\" . }}"))
 	files["b/Chart.yaml"] += "dependencies: [{name: shared-parts}]\n"
 	_, notes := loadDeployment(t, "own-chart", files).resolve(nil)
-	if text := fmt.Sprint(notes); !strings.Contains(text, ".Values.absent.acks") || !strings.Contains(text, "shared-parts") {
+	text := fmt.Sprint(notes)
+	if !strings.Contains(text, ".Values.absent.acks") || !strings.Contains(text, "shared-parts") {
 		t.Errorf("got %v", notes)
 	}
 }
@@ -213,7 +216,8 @@ func TestArgoOverridesImagesAndNamespace(t *testing.T) {
 		"bus/kustomization.yaml": "resources: [pod.yaml]\n",
 		"bus/pod.yaml":           "apiVersion: v1\nkind: Pod\nmetadata: {name: kafka}\nspec: {containers: [{name: main, image: broker}]}\n",
 	}).resolve(nil)
-	if text := fmt.Sprint(files); !strings.Contains(text, "image: registry.invalid:5000/kafka:4.0.0") || !strings.Contains(text, "namespace: quay") {
+	text := fmt.Sprint(files)
+	if !strings.Contains(text, "image: registry.invalid:5000/kafka:4.0.0") || !strings.Contains(text, "namespace: quay") {
 		t.Errorf("got %s", text)
 	}
 }
@@ -321,7 +325,8 @@ func TestDigestCoversReleasesWithoutKafka(t *testing.T) {
 		{"shared.yaml", "first", false},
 		{"shared.yaml", "second", true},
 	} {
-		if after := digest(map[string]string{d.root + c.file: strings.Replace(shared, c.key+": 1", c.key+": 3", 1)}); (after != before) != c.isUsed {
+		after := digest(map[string]string{d.root + c.file: strings.Replace(shared, c.key+": 1", c.key+": 3", 1)})
+		if (after != before) != c.isUsed {
 			t.Errorf("%s in %s: the digest has changed: %t", c.key, c.file, after != before)
 		}
 	}

@@ -18,7 +18,8 @@ type ignoreRule struct {
 
 func parseIgnoreRules(folder, text string) (rules []ignoreRule) {
 	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, " \r\n"); line == "" || line[0] == '#' {
+		line = strings.TrimRight(line, " \r\n")
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		r := ignoreRule{folder: folder}

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
-	"github.com/kafkasim/kafkasim/internal/scanner/release"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // maxReadRounds limits how often a template runs again with the files that it has tried to read.
@@ -24,7 +24,8 @@ func (s *resolution) newExecutor(ctx context.Context) release.Executor {
 				return nil, err
 			}
 			if out := outputs[0]; out.IsFailed {
-				if err = errors.New(out.Failures[0].Reason); out.IsOverLimit {
+				err = errors.New(out.Failures[0].Reason)
+				if out.IsOverLimit {
 					runaways[t.File] = err
 				}
 				return nil, err

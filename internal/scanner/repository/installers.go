@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // This file finds the build and deployment files that refer to each file. Package environment weighs them.
@@ -122,7 +122,8 @@ func (x *installerIndex) installersOf(f *inventory.File, deployers map[string]st
 	}
 	for _, name := range append([]string{entry}, f.Rendering.Inputs...) {
 		folder := path.Dir(name)
-		if deployer := deployers[path.Dir(folder)]; deployer != "" && render.IsKustomization(name) && !x.isNamedBy(folder, deployer) {
+		deployer := deployers[path.Dir(folder)]
+		if deployer != "" && render.IsKustomization(name) && !x.isNamedBy(folder, deployer) {
 			found = append(found, inventory.Installer{Path: deployer, Skipped: folder})
 		}
 	}

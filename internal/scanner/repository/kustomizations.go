@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 type parsedKustomization struct {
@@ -183,7 +183,8 @@ func (in *buildInputs) addReferences(own render.File, folder string, references 
 		case render.IsPlugin(reference, text):
 			in.omitted = append(in.omitted, omitPlugin(own.Locate(reference.Line), f))
 		case !in.isSeen[target]:
-			if in.isSeen[target], in.files = true, append(in.files, f); reference.Role != render.Resource {
+			in.isSeen[target], in.files = true, append(in.files, f)
+			if reference.Role != render.Resource {
 				in.patches = append(in.patches, f)
 			}
 		}
@@ -223,7 +224,8 @@ func (s *resolution) findUnrelatedBranches(in *buildInputs) map[string]bool {
 }
 
 func (s *resolution) addBuild(b *plannedBuild, out *render.Output, r *result) {
-	if b.related.noteOmissions(b.entry, out, r); out.IsFailed {
+	b.related.noteOmissions(b.entry, out, r)
+	if out.IsFailed {
 		return
 	}
 	in := b.used

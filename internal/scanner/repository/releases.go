@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/release"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // renderReleases renders the Helm releases that may concern Kafka. In the first round, it stops after the parent charts
@@ -94,12 +94,14 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 	rendering := rel.Rendering
 	r.consumed = append(r.consumed, rel.Unused...)
 	f := inventory.File{Rendering: &rendering, RemoteCharts: rel.RemoteCharts}
-	if job, chartFiles, out := c.job, c.ownFiles, c.out; out != nil {
+	job, chartFiles, out := c.job, c.ownFiles, c.out
+	if out != nil {
 		noteHelmFailures(rel, job.Files, out, r)
 		if out.IsFailed { // Its plain manifests are read as they are, and so are its values unless a remote chart has them.
 			chartFiles = pathsOnDisk(slices.DeleteFunc(slices.Clone(job.Files), func(f render.File) bool { return !isTemplate(f) }))
 		}
-		if r.consumed = append(r.consumed, chartFiles...); out.IsFailed && len(rel.RemoteCharts) == 0 {
+		r.consumed = append(r.consumed, chartFiles...)
+		if out.IsFailed && len(rel.RemoteCharts) == 0 {
 			return
 		}
 		f.Text, rendering.Origins, rendering.OtherDigest = out.Text, s.redirectVendored(rel, out), rel.OtherDigest+out.OtherDigest
@@ -227,7 +229,8 @@ func (s *resolution) readData(data []dataFile, r *result) (files []render.File) 
 			source, err = s.readFile(f.path, int64(remaining))
 			text = string(source)
 		}
-		if remaining -= len(text); err != nil || remaining < 0 {
+		remaining -= len(text)
+		if err != nil || remaining < 0 {
 			r.note(configfile.Location{File: f.path}, f.isNamed,
 				"not read: templates cannot use this file or later ones; a chart may have 8 MiB of readable data")
 			break

@@ -7,8 +7,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // ReadFile returns the bytes of a file, or an error if it has more than maxBytes. It is called concurrently.
@@ -38,7 +38,8 @@ func (r *Repository) Resolve(ctx context.Context, edits map[string]string) ([]in
 	if err != nil {
 		return nil, nil, err
 	}
-	if r.markImageFiles(files); len(edits) == 0 { // An edit does not move a file to another environment.
+	r.markImageFiles(files)
+	if len(edits) == 0 { // An edit does not move a file to another environment.
 		r.markInstallers(files)
 	}
 	code, err := r.resolveCode(ctx, edits)

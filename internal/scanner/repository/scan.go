@@ -17,14 +17,14 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/folder"
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
@@ -168,7 +168,8 @@ func (sc *scanner) checkLink(name string) {
 		return
 	}
 	if err != nil {
-		if isForKafka := clue.ContainsAny(strings.ToLower(path.Base(name)), "kafka", "topic"); isSettings || isForKafka {
+		isForKafka := clue.ContainsAny(strings.ToLower(path.Base(name)), "kafka", "topic")
+		if isSettings || isForKafka {
 			sc.note(name, isForKafka, "not read: the symlink is broken or forms a loop")
 		}
 		return
@@ -188,7 +189,8 @@ func (sc *scanner) addNamedFile(name string) error {
 	}
 	sc.seen[name], sc.names = true, append(sc.names, name)
 	source, err := sc.read(name, sizeLimit(name))
-	if f := (inventory.File{Path: name, Text: textfile.Decode(source), IsNamed: true}); err == nil && isCode(name) {
+	f := (inventory.File{Path: name, Text: textfile.Decode(source), IsNamed: true})
+	if err == nil && isCode(name) {
 		sc.code.sources = append(sc.code.sources, f)
 	} else if err == nil {
 		sc.files = append(sc.files, f)
@@ -201,11 +203,13 @@ func (sc *scanner) addFile(ctx context.Context, name string, isInGivenFolder boo
 	if sc.seen[name] {
 		return
 	}
-	if sc.seen[name] = true; isPrintable(name) {
+	sc.seen[name] = true
+	if isPrintable(name) {
 		sc.names = append(sc.names, name)
 	}
 	const maxPending = 256 // It bounds the memory for files that exceed a total limit. A single table may be large.
-	if sc.pending = append(sc.pending, listedFile{name, isInGivenFolder}); len(sc.pending) == maxPending || isTable(name) {
+	sc.pending = append(sc.pending, listedFile{name, isInGivenFolder})
+	if len(sc.pending) == maxPending || isTable(name) {
 		sc.readPending(ctx)
 	}
 }
@@ -278,7 +282,8 @@ func (sc *scanner) searchFile(ctx context.Context, name string) {
 	case len(clue.Settings(text)) == 0:
 		return
 	}
-	if source, err = sc.read(name, configfile.MaxBytes); err != nil || !isPrintable(name) {
+	source, err = sc.read(name, configfile.MaxBytes)
+	if err != nil || !isPrintable(name) {
 		sc.note(name, true, "not read: %v", cmp.Or(err, errUnprintablePath))
 	} else {
 		sc.keep(inventory.File{Path: name, Text: textfile.Decode(source)})
@@ -293,7 +298,8 @@ func isBinary(text string) bool {
 // admitTable counts a CSV file, and reports whether it is within the limit for all of them.
 func (sc *scanner) admitTable(f inventory.File) bool {
 	before := sc.trafficBytes
-	if sc.trafficBytes += len(f.Text); before <= maxTotalTrafficBytes && sc.trafficBytes > maxTotalTrafficBytes {
+	sc.trafficBytes += len(f.Text)
+	if before <= maxTotalTrafficBytes && sc.trafficBytes > maxTotalTrafficBytes {
 		sc.note(f.Path, false, "not read, like all further CSV files: they have more than 64 MiB in total; pass the traffic file by name")
 	}
 	return sc.trafficBytes <= maxTotalTrafficBytes

@@ -117,7 +117,8 @@ func TestScanKeepsLittleOfFilesThatOnlyMentionKafka(t *testing.T) {
 		"connector.json":    "{" + entries + `"connector.class": "FileStreamSource"}`,
 		"data/weather.csv":  "time,degrees\n0,12\n", "data/traffic.csv": "time,value\n0,12\n", "day.csv": "time,value\n0,12\n",
 	}))
-	if got, want := slices.Sorted(maps.Keys(kept)), []string{"connector.json", "data/traffic.csv", "day.csv", "package-lock.json"}; !slices.Equal(got, want) {
+	got, want := slices.Sorted(maps.Keys(kept)), []string{"connector.json", "data/traffic.csv", "day.csv", "package-lock.json"}
+	if !slices.Equal(got, want) {
 		t.Errorf("kept %v, want %v", got, want)
 	}
 	if lock := kept["package-lock.json"]; len(lock) > 500 || !strings.Contains(lock, "2.2.4") {
@@ -215,7 +216,8 @@ func TestScanKeepsFilesOfOtherTypesOnlyForTheirSettings(t *testing.T) {
 		"Dockerfile": "ENV KAFKA_ACKS=0", "beans.xml": `<entry key="acks" value="0"/>`, "Makefile": "run:\n\tstart kafka", "README.md": weakProducer,
 		"tool.bin": "\x00" + weakProducer, "audit.json": "{\n  \"verdict\": \"fail\", \"kafka\": \"acks=0\"}",
 	}))
-	if got, want := slices.Sorted(maps.Keys(kept)), []string{"Dockerfile", "beans.xml"}; !slices.Equal(got, want) || len(notes) > 0 {
+	got, want := slices.Sorted(maps.Keys(kept)), []string{"Dockerfile", "beans.xml"}
+	if !slices.Equal(got, want) || len(notes) > 0 {
 		t.Errorf("kept %v with the notes %v, want %v", got, notes, want)
 	}
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // This file determines which branches run. If a setting depends on a comparison with an environment variable, it is
@@ -42,7 +42,8 @@ func (e *evaluator) either(owner *syntax.Node, alternatives []*syntax.Node, f *f
 		if !mayRun || isKnown && !isTaken {
 			continue
 		}
-		if v = v.or(e.evaluate(n, f)); owner.Kind == syntax.Function && n.MaySkip(owner) && !maySkip { // The function returns here.
+		v = v.or(e.evaluate(n, f))
+		if owner.Kind == syntax.Function && n.MaySkip(owner) && !maySkip { // The function returns here.
 			break
 		}
 	}
@@ -81,7 +82,8 @@ func (e *evaluator) labelsOf(d *syntax.Decision, f *frame) (variable text, label
 	if !d.IsSwitch {
 		left, right := operandsOf(d.Test)
 		constant := e.evaluate(right, f)
-		if subject = e.evaluate(left, f); strings.HasPrefix(constant.only(), "${") {
+		subject = e.evaluate(left, f)
+		if strings.HasPrefix(constant.only(), "${") {
 			subject, constant = constant, subject
 		}
 		if constant.isUnknown || len(constant.texts) != 1 || strings.Contains(constant.only(), "${") {
@@ -143,7 +145,8 @@ func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaco
 	}
 	count := 0
 	for _, group := range e.comparisons() {
-		if count += len(group); count > maxCases {
+		count += len(group)
+		if count > maxCases {
 			return
 		}
 		var cases []inventory.CodeCase
@@ -152,7 +155,8 @@ func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaco
 			inner.assumed = &assumed
 			c := inventory.CodeCase{Literal: assumed.literal, Setting: inventory.CodeSetting{Name: setting.Name, MayBeUnset: true}}
 			all := s.settings(inner, inner.configuration(at), at.library, scope)
-			if i := slices.IndexFunc(all, func(other inventory.CodeSetting) bool { return other.Name == setting.Name }); i >= 0 {
+			i := slices.IndexFunc(all, func(other inventory.CodeSetting) bool { return other.Name == setting.Name })
+			if i >= 0 {
 				c.Setting = all[i]
 			}
 			cases = append(cases, c)

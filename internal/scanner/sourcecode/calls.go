@@ -175,7 +175,8 @@ func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
 	if !matches(`^[A-Za-z][\w.:-]*$`, key.only()) {
 		return value{}, false
 	}
-	if v = placeholder(key.only(), n); n.Receiver() != nil {
+	v = placeholder(key.only(), n)
+	if n.Receiver() != nil {
 		v = e.element(n.Receiver(), key.node, f)
 	}
 	if fallback.isEmpty() && n.File.Language == syntax.Go {
@@ -188,7 +189,8 @@ func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
 func (e *evaluator) viperDefault(key string, use *syntax.Node) value {
 	return e.nearest("SetDefault", "", use, func(file *syntax.File) (v value) {
 		for _, o := range file.Named["SetDefault"] {
-			if call := o.Outer(syntax.Call); call != nil && len(call.Items) == 2 && strings.EqualFold(e.evaluate(call.Items[0], nil).only(), key) {
+			call := o.Outer(syntax.Call)
+			if call != nil && len(call.Items) == 2 && strings.EqualFold(e.evaluate(call.Items[0], nil).only(), key) {
 				v = v.or(e.evaluate(call.Items[1], nil))
 			}
 		}
@@ -246,7 +248,8 @@ func (e *evaluator) format(n *syntax.Node, f *frame) value {
 // unknownCall keeps the entries that a function gets, because it probably adds to them.
 func (e *evaluator) unknownCall(n *syntax.Node, f *frame) value {
 	v := unknown()
-	if v.isRandom = isRandomName(n.Path()); n.Receiver() != nil && len(n.Items) == 0 && n.File.Language == syntax.Java { // a record's accessor
+	v.isRandom = isRandomName(n.Path())
+	if n.Receiver() != nil && len(n.Items) == 0 && n.File.Language == syntax.Java { // a record's accessor
 		if field := e.field(n.Name(), n.Receiver().Name(), n); len(field.texts) > 0 {
 			return field.overridable(settingPath(n, n.Name()), n)
 		}
@@ -358,7 +361,8 @@ func (e *evaluator) choiceChanges(n *syntax.Node, f *frame) value {
 // endpoint returns the settings in a URI of Camel, such as kafka:{{topic}}?groupId=billing.
 func (e *evaluator) endpoint(call *syntax.Node) (v value) {
 	if len(call.Items) == 1 {
-		if v = e.builtEndpoint(call.Items[0]); v.hasKeys() {
+		v = e.builtEndpoint(call.Items[0])
+		if v.hasKeys() {
 			return v
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // The normalized keys of what is not a setting, in all libraries.
@@ -68,12 +68,14 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	} else if isOpen {
 		base.Source = inventory.UnknownSource
 	}
-	if base.Defaults = at.defaults; at.defaults != "" {
+	base.Defaults = at.defaults
+	if at.defaults != "" {
 		base.Framework = at.library.name
 	}
 	group := e.find(config.bindings, groupKeys)
 	scopes := at.scopes(&group, isOpen)
-	if base.isProbe = len(scopes) > 0 && isInProbe(homes[len(homes)-1]); base.isProbe {
+	base.isProbe = len(scopes) > 0 && isInProbe(homes[len(homes)-1])
+	if base.isProbe {
 		s.note(inventory.Note{Location: base.Location, Text: "this client serves a health check, so its settings are not audited"})
 		scopes = nil
 	}

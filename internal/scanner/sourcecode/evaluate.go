@@ -44,7 +44,8 @@ func (e *evaluator) evaluate(n *syntax.Node, f *frame) value {
 	if v, isKnown := e.values[expression{n, f}]; isKnown {
 		return v
 	}
-	if e.steps++; e.steps > maxSteps || e.depth > maxDepth || !e.spend(1) {
+	e.steps++
+	if e.steps > maxSteps || e.depth > maxDepth || !e.spend(1) {
 		return unknown()
 	}
 	e.values[expression{n, f}], e.isUsed[n] = value{}, true // A cycle adds nothing.
@@ -74,7 +75,8 @@ func (e *evaluator) compute(n *syntax.Node, f *frame) (v value) {
 	case syntax.Pair:
 		return e.pair(n, f)
 	case syntax.Spread:
-		if v = e.evaluate(n.Left, f); !v.hasKeys() && n.Left.Kind != syntax.Call && matches(securityNames, n.Left.Name()) {
+		v = e.evaluate(n.Left, f)
+		if !v.hasKeys() && n.Left.Kind != syntax.Call && matches(securityNames, n.Left.Name()) {
 			return v.closed()
 		}
 		return v
@@ -100,7 +102,8 @@ func (e *evaluator) mergeAll(items []*syntax.Node, f *frame) (v value) {
 		v = v.merge(e.evaluate(item, f))
 	}
 	v.isList = v.isList || len(items) > 1
-	if key, entry := v.last("name configname"), v.last("value configvalue"); key.node != nil && entry.node != nil && len(v.bindings) == 2 {
+	key, entry := v.last("name configname"), v.last("value configvalue")
+	if key.node != nil && entry.node != nil && len(v.bindings) == 2 {
 		return e.entry(key.node, entry.node, f) // {name: "min.insync.replicas", value: "2"}
 	}
 	return v

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // This file finds the handlers whose records are committed before the work is done. It looks for a commit that
@@ -99,7 +99,8 @@ func greedyCommit(option *syntax.Node) inventory.EarlyCommit {
 }
 
 func annotationOf(function *syntax.Node, names string) *syntax.Node {
-	if i := slices.IndexFunc(function.Annotations, func(a *syntax.Node) bool { return syntax.HasWord(names, a.Name()) }); i >= 0 {
+	i := slices.IndexFunc(function.Annotations, func(a *syntax.Node) bool { return syntax.HasWord(names, a.Name()) })
+	if i >= 0 {
 		return function.Annotations[i]
 	}
 	return nil
@@ -122,7 +123,8 @@ func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommi
 	if listener := annotationOf(handler, "KafkaListener"); listener != nil { // The framework commits when the listener returns.
 		clients, early.NeedsAutoCommit = slices.DeleteFunc(slices.Clone(s.clients), func(c *client) bool { return c.node != listener }), false
 	}
-	if i := slices.IndexFunc(clients, func(c *client) bool { return c.node.File == handler.File && c.node.Scope == handler.Scope }); i >= 0 {
+	i := slices.IndexFunc(clients, func(c *client) bool { return c.node.File == handler.File && c.node.Scope == handler.Scope })
+	if i >= 0 {
 		clients = clients[i : i+1]
 	}
 	for _, c := range clients {
@@ -341,7 +343,8 @@ func (h *handler) earlyCommit() inventory.EarlyCommit {
 	first := slices.IndexFunc(h.steps, func(s step) bool { return s.kind >= backgroundTask })
 	work := slices.IndexFunc(h.steps, func(s step) bool { return s.kind == processing || s.kind == derivation })
 	if work >= 0 && (first < 0 || work < first) {
-		if i := slices.IndexFunc(h.steps[:work], func(s step) bool { return s.kind == commit && precedes(s.Node, h.steps[work].Node) }); i >= 0 {
+		i := slices.IndexFunc(h.steps[:work], func(s step) bool { return s.kind == commit && precedes(s.Node, h.steps[work].Node) })
+		if i >= 0 {
 			return commitBeforeWork(h.steps[i], slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }))
 		}
 	}

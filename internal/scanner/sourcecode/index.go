@@ -88,9 +88,11 @@ func (x *index) spend(steps int) bool {
 // tree returns the parsed file, or nil if it cannot be parsed.
 func (x *index) tree(s *source) *syntax.File {
 	if !s.isParsed {
-		if s.isParsed, s.err = true, errTooMuchCode; x.bytesLeft > 0 && x.parsedNodes < maxParsedNodes && x.spend(0) {
+		s.isParsed, s.err = true, errTooMuchCode
+		if x.bytesLeft > 0 && x.parsedNodes < maxParsedNodes && x.spend(0) {
 			x.bytesLeft -= min(len(s.text), syntax.MaxBytes)
-			if s.tree, s.err = x.parseText(s); s.tree != nil {
+			s.tree, s.err = x.parseText(s)
+			if s.tree != nil {
 				x.parsedNodes += len(s.tree.Nodes)
 			} else if errors.Is(s.err, syntax.ErrTooManyTokens) {
 				x.parsedNodes += syntax.MaxTokens
@@ -155,7 +157,8 @@ func isLetterAt(text string, i int) bool {
 func containsWord(text, word string) bool {
 	for start := 0; word != ""; start += len(word) {
 		i := strings.Index(text[start:], word)
-		if start += i; i < 0 || !isLetterAt(text, start-1) && !isLetterAt(text, start+len(word)) {
+		start += i
+		if i < 0 || !isLetterAt(text, start-1) && !isLetterAt(text, start+len(word)) {
 			return i >= 0
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // Names that the client libraries define.
@@ -334,7 +334,8 @@ func otherLanguageClients(extension string) string {
 
 // importOf returns the import by which a file uses the library, or "".
 func (l *library) importOf(file *syntax.File) string {
-	if i := slices.IndexFunc(file.Imports, compile(l.imports).MatchString); i >= 0 && file.Language.Platform() == l.platform {
+	i := slices.IndexFunc(file.Imports, compile(l.imports).MatchString)
+	if i >= 0 && file.Language.Platform() == l.platform {
 		return file.Imports[i]
 	}
 	return ""

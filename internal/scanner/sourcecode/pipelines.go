@@ -24,7 +24,8 @@ const (
 // stagesAfter returns the method calls that are chained to an expression, in their order.
 func stagesAfter(n *syntax.Node) (stages []*syntax.Node) {
 	for n.Outer(syntax.Member) != nil || n.Outer(syntax.Call) != nil {
-		if n = n.Parent; n.Kind == syntax.Call {
+		n = n.Parent
+		if n.Kind == syntax.Call {
 			stages = append(stages, n)
 		}
 	}
@@ -54,7 +55,8 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 	if !slices.ContainsFunc(nodes, func(n *syntax.Node) bool { return matches(`^(Committer|commit(Scala|Java)dsl)$`, n.Name()) }) {
 		return // The offsets are committed elsewhere, possibly by the actor.
 	}
-	switch st.collect(nodes, 0); {
+	st.collect(nodes, 0)
+	switch {
 	case st.handOff == nil && !st.hasUnknownCall:
 		s.addEarlyCommit(source, inventory.EarlyCommit{})
 	case st.handOff != nil && !st.hasEffect:
@@ -106,7 +108,8 @@ func startsFuture(n *syntax.Node) bool {
 func isDropped(future *syntax.Node) bool {
 	n := future
 	if stages := stagesAfter(n); len(stages) > 0 {
-		if n = stages[len(stages)-1]; syntax.HasWord("get join", n.Name()) {
+		n = stages[len(stages)-1]
+		if syntax.HasWord("get join", n.Name()) {
 			return false
 		}
 	}

@@ -207,7 +207,8 @@ func isNeverAssigned(declaration *syntax.Node) bool {
 // aliasOf returns the name under which a file imports something.
 func aliasOf(f *syntax.File, name string) string {
 	for _, line := range f.Imports {
-		if _, rest, hasAlias := strings.Cut(strings.ReplaceAll(line, ".", " "), " "+name+" as "); hasAlias && mentionsClient(line) {
+		_, rest, hasAlias := strings.Cut(strings.ReplaceAll(line, ".", " "), " "+name+" as ")
+		if hasAlias && mentionsClient(line) {
 			alias, _, _ := strings.Cut(rest, " ")
 			return alias
 		}
@@ -244,7 +245,8 @@ func (s *search) readSite(at site) {
 		}
 		for _, call := range s.callsOf(e.undecided) {
 			next := variant{map[*syntax.Node]*syntax.Node{e.undecided: call}, slices.Clip(v.homes)}
-			if maps.Copy(next.callers, v.callers); v.homes[len(v.homes)-1].IsIn(e.undecided) {
+			maps.Copy(next.callers, v.callers)
+			if v.homes[len(v.homes)-1].IsIn(e.undecided) {
 				next.homes = append(next.homes, call)
 			}
 			queue = append(queue, next)
@@ -304,7 +306,8 @@ func (e *evaluator) completeBuilder(n *syntax.Node, v value) value {
 		return v
 	}
 	occurrences := e.localsOf(n.File, n.Parent.Text, nil)
-	if target := n.Parent.Left; n.Parent.Kind == syntax.Assign {
+	target := n.Parent.Left
+	if n.Parent.Kind == syntax.Assign {
 		occurrences = e.localsOf(n.File, target.Name(), declaringFunction(target))
 	}
 	for _, o := range occurrences {
@@ -321,7 +324,8 @@ func (e *evaluator) flatten(v value, keys string) value {
 	for _, b := range v.bindings {
 		nested := value{bindings: []binding{b}}
 		if syntax.HasWord(keys, b.key) {
-			if nested = e.evaluate(b.node, b.frame); b.isConditional {
+			nested = e.evaluate(b.node, b.frame)
+			if b.isConditional {
 				nested = nested.conditional()
 			}
 		}

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
 )
 
 // IsFile reports whether a file is source code, in any language that can have a Kafka client.
@@ -73,7 +73,8 @@ func (r *Reader) parse(ctx context.Context, s *source) (*syntax.File, error) {
 	key := inputFile{s.path, s.text}
 	parsed, isKnown := r.trees[key]
 	if !isKnown {
-		if parsed.tree, parsed.err = syntax.Parse(ctx, s.path, s.text); ctx.Err() == nil {
+		parsed.tree, parsed.err = syntax.Parse(ctx, s.path, s.text)
+		if ctx.Err() == nil {
 			r.trees[key] = parsed
 		}
 	}
@@ -105,7 +106,8 @@ func (r *Reader) Read(ctx context.Context, files []inventory.File, roots []strin
 	s.noteImportsWithoutClient(libraries())
 	var found []inventory.File
 	for _, f := range files {
-		if f.Code = s.code[f.Path]; f.Code != nil {
+		f.Code = s.code[f.Path]
+		if f.Code != nil {
 			f.Code.Hosts, f.Text = inventory.BrokerHosts(f.Text), ""
 			found = append(found, f)
 		}
@@ -135,7 +137,8 @@ func commonFolder(files []inventory.File, roots []string) (folder string) {
 func (s *source) isolate(top string) {
 	module, _, _ := strings.Cut(strings.TrimPrefix(s.path, top), "src/main/")
 	kind, isNamedLikeTest := stage.OfTestFile(s.path)
-	if s.isTest = kind.Strength == stage.Strong; isNamedLikeTest {
+	s.isTest = kind.Strength == stage.Strong
+	if isNamedLikeTest {
 		s.isolated = s.path
 	}
 	folders := strings.Split(module, "/")

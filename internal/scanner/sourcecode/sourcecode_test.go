@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // readProjects returns the files of each repository in the archive.
@@ -108,7 +108,8 @@ func TestClientsAndTopicsAreRead(t *testing.T) {
 			got := describe(d)
 			for _, n := range d.Notes {
 				row := "unread " + n.Location.String()
-				if got = append(got, row); n.AffectsDurability != slices.Contains(want, row) {
+				got = append(got, row)
+				if n.AffectsDurability != slices.Contains(want, row) {
 					t.Errorf("the note %q has AffectsDurability=%t", n, n.AffectsDurability)
 				}
 			}

@@ -47,7 +47,8 @@ func (s *search) noteUnparsed(constructing, using []*source, all []library, isEx
 			})
 		}
 	}
-	if i := slices.IndexFunc(constructing, func(f *source) bool { return isExhausted || errors.Is(f.err, errTooMuchCode) }); i >= 0 {
+	i := slices.IndexFunc(constructing, func(f *source) bool { return isExhausted || errors.Is(f.err, errTooMuchCode) })
+	if i >= 0 {
 		s.noteUnread(configfile.Location{File: constructing[i].path}, "not read, like other source files: "+errTooMuchCode.Error())
 	}
 }
@@ -67,7 +68,8 @@ func mayConfigure(f *source, all []library) bool {
 func importLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if mentionsClient(line) || clue.ContainsAny(line, "franz-go", "camel") {
-			if line = strings.TrimSpace(line); matches(`^(import|from|using|global using|\} from) |require\(|^(\w+ )?"\S+/\S+"$`, line) {
+			line = strings.TrimSpace(line)
+			if matches(`^(import|from|using|global using|\} from) |require\(|^(\w+ )?"\S+/\S+"$`, line) {
 				lines = append(lines, line)
 			}
 		}
@@ -102,7 +104,8 @@ func (s *search) noteImportsWithoutClient(all []library) {
 		case l.goPackage != "" && matches(`\b_ "\S*`+l.imports, f.text):
 			s.noteUnread(configfile.Location{File: f.path}, "not read: this code registers the driver "+l.goPackage+", whose clients are opened by a URL")
 		default:
-			if files[project] = append(files[project], f.path); len(files[project]) == 1 {
+			files[project] = append(files[project], f.path)
+			if len(files[project]) == 1 {
 				projects = append(projects, project)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // This file completes the clients with what their projects do elsewhere.
@@ -168,7 +168,8 @@ func (s *search) straysIn(f *syntax.File) (all []stray) {
 		if content == nil || s.isUsed[content] || !syntax.HasWord(acksKeys, normalize(key)) {
 			continue
 		}
-		if v := newEvaluator(s.index, nil).evaluate(content, nil); len(v.texts) > 0 && matches(`^(\$\{|-?[01]$|[A-Za-z]+$)`, v.texts[0].value) {
+		v := newEvaluator(s.index, nil).evaluate(content, nil)
+		if len(v.texts) > 0 && matches(`^(\$\{|-?[01]$|[A-Za-z]+$)`, v.texts[0].value) {
 			all = append(all, stray{match{value: v, node: content}, syntax.HasWord("ACKS_CONFIG request.required.acks Producer.RequiredAcks withAcks", key)})
 		}
 	}
@@ -191,7 +192,8 @@ func bindingAt(n *syntax.Node) (key string, content *syntax.Node) {
 	case n.Kind == syntax.Call && len(n.Items) == 1 && (syntax.HasWord("withAcks setRequestRequiredAcks", n.Name()) || n.Path() == "kgo.RequiredAcks"):
 		return "acks", n.Items[0]
 	case n.Kind == syntax.Call && syntax.HasWord(entrySetters+" of option", normalize(n.Name())):
-		if i := slices.IndexFunc(n.Items, func(key *syntax.Node) bool { return syntax.HasWord("acks ACKS_CONFIG", key.Text) }); i >= 0 && i+1 < len(n.Items) {
+		i := slices.IndexFunc(n.Items, func(key *syntax.Node) bool { return syntax.HasWord("acks ACKS_CONFIG", key.Text) })
+		if i >= 0 && i+1 < len(n.Items) {
 			return n.Items[i].Text, n.Items[i+1]
 		}
 	}
@@ -208,7 +210,8 @@ func (s *search) placeStrays(project string, strays []stray) {
 		if c.Scope != producerScope || c.project != project || c.platform() != all.node.File.Language.Platform() {
 			continue
 		}
-		if hasProducer = true; !c.hasAcks() {
+		hasProducer = true
+		if !c.hasAcks() {
 			setting := all.setting(s.acksName(c.library))
 			// A configuration that is fully visible shows no way in which the value reaches it.
 			setting.MayBeUnset, setting.Fix = c.Source == inventory.OnlyCode && !c.library.setsAcksInSend || len(all.texts) > 1, inventory.Replacement{}

@@ -149,12 +149,14 @@ func (v value) or(other value) value {
 	for i, b := range v.bindings {
 		// A key that both have is set in any case.
 		both.bindings[i].isConditional = b.isConditional || !slices.ContainsFunc(all, func(o binding) bool { return o.key == b.key && !o.isConditional })
-		if k := slices.IndexFunc(other.bindings, func(o binding) bool { return o.key == b.key && o.expression == b.expression }); k >= 0 {
+		k := slices.IndexFunc(other.bindings, func(o binding) bool { return o.key == b.key && o.expression == b.expression })
+		if k >= 0 {
 			other.bindings = slices.Delete(other.bindings, k, k+1)
 		}
 	}
 	both = both.merge(other.conditional())
-	if both.isRandom = v.isRandom && other.isRandom; len(both.texts) == 2 {
+	both.isRandom = v.isRandom && other.isRandom
+	if len(both.texts) == 2 {
 		for i, t := range both.texts {
 			if fallback := both.texts[1-i]; lacksDefault(t.value) && !lacksDefault(fallback.value) {
 				both.texts = []text{withDefault(t, fallback)}

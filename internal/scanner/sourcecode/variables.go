@@ -78,7 +78,8 @@ func (e *evaluator) variable(occurrences []*syntax.Node, use *syntax.Node, f *fr
 			v, isAssigned = v.or(e.definition(assignment, f)), true
 		}
 	}
-	if v = v.withoutRemovals(); !isAssigned && !v.isEmpty() {
+	v = v.withoutRemovals()
+	if !isAssigned && !v.isEmpty() {
 		return unknown().merge(v)
 	}
 	return v
@@ -111,7 +112,8 @@ func (e *evaluator) annotated(n *syntax.Node, f *frame) (v value) {
 		if name != nil {
 			v = placeholder(name[1], n)
 		}
-		if fallback := compile(`\b(?:default|envDefault|env-default)(?::"|=)([^"]*)"`).FindStringSubmatch(n.Text); fallback != nil {
+		fallback := compile(`\b(?:default|envDefault|env-default)(?::"|=)([^"]*)"`).FindStringSubmatch(n.Text)
+		if fallback != nil {
 			return v.orElse(literal(fallback[1], n))
 		}
 		return v
@@ -156,7 +158,8 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 	case n.Right != nil:
 		return e.evaluate(n.Right, nil)
 	case n.File.Language == syntax.CSharp:
-		if v = e.injected(n.Left); !v.isEmpty() {
+		v = e.injected(n.Left)
+		if !v.isEmpty() {
 			return v
 		}
 	case n.File.Language.Platform() == syntax.Java: // Spring injects the bean with the parameter's name.
@@ -202,7 +205,8 @@ func (e *evaluator) registered(class string, f *source) (v value) {
 		}
 		last := call.Items[len(call.Items)-1]
 		for _, object := range append([]*syntax.Node{last}, last.Results...) {
-			if name := object.Name(); name == class || name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name)) {
+			name := object.Name()
+			if name == class || name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name)) {
 				v = v.or(e.evaluate(object, nil))
 			}
 		}
@@ -274,7 +278,8 @@ func (e *evaluator) global(name, qualifier string, use *syntax.Node) value {
 // field returns the values that the nearest files give a member with the name, whatever its object.
 func (e *evaluator) field(name, qualifier string, use *syntax.Node) value {
 	return e.nearest(name, qualifier, use, func(file *syntax.File) (v value) {
-		if occurrences := e.localsOf(file, name, nil); slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
+		occurrences := e.localsOf(file, name, nil)
+		if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
 			v = e.variable(occurrences, use, nil)
 		}
 		for _, o := range file.Named[name] {
@@ -307,9 +312,11 @@ func (e *evaluator) changed(v value, o, use *syntax.Node, f *frame) value {
 	if !mayRun {
 		return v
 	}
-	if assignment := o.Outer(syntax.Assign); assignment != nil && len(v.texts) > 0 && !v.isList && !v.hasKeys() && assignment.Right.Kind != syntax.List {
+	assignment := o.Outer(syntax.Assign)
+	if assignment != nil && len(v.texts) > 0 && !v.isList && !v.hasKeys() && assignment.Right.Kind != syntax.List {
 		result := combine(v, e.evaluate(assignment.Right, f), assignment.Text[:1])
-		if result.isUnknown = result.isUnknown || o.Loop != use.Loop; maySkip || o.Scope != use.Scope {
+		result.isUnknown = result.isUnknown || o.Loop != use.Loop
+		if maySkip || o.Scope != use.Scope {
 			return v.or(result)
 		}
 		return result
@@ -323,7 +330,8 @@ func (e *evaluator) changed(v value, o, use *syntax.Node, f *frame) value {
 			v = e.without(v, b)
 		}
 	}
-	if v = v.merge(change); maySkip {
+	v = v.merge(change)
+	if maySkip {
 		for _, b := range change.bindings {
 			v = v.withCoveredBranches(b.key, o.Branch, use)
 		}
@@ -347,7 +355,8 @@ func (e *evaluator) without(v value, removal binding) value {
 	var kept []binding
 	for _, b := range v.bindings {
 		if !b.isRemoval && (b.key == removal.key || removal.key == allKeys) {
-			if e.isUsed[b.node] = true; !removal.isConditional {
+			e.isUsed[b.node] = true
+			if !removal.isConditional {
 				continue
 			}
 			b.isConditional, b.branch = true, nil
@@ -467,7 +476,8 @@ func (e *evaluator) enter(function, call *syntax.Node, outer *frame) *frame {
 			return nil
 		}
 	}
-	if e.steps++; e.steps > maxSteps || !e.spend(1) {
+	e.steps++
+	if e.steps > maxSteps || !e.spend(1) {
 		return nil
 	}
 	key := frame{function, call, outer}

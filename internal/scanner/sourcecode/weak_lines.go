@@ -30,7 +30,8 @@ func (s *search) noteWeakLines(files []inventory.File) {
 		inventory.VisitLocations(code, func(at *configfile.Location) { isRead[*at] = true })
 	}
 	for _, f := range files {
-		if code := s.code[f.Path]; code != nil && slices.ContainsFunc(code.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) {
+		code := s.code[f.Path]
+		if code != nil && slices.ContainsFunc(code.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) {
 			continue
 		}
 		for _, weak := range weakSettings(f) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // This file finds the clients of packages that are in neither the tables nor the repository, such as the wrapper of an
@@ -89,7 +89,8 @@ func isImported(call *syntax.Node, imports string) bool {
 // requiredModule returns the module of an expression such as require("name").Producer, or "".
 func requiredModule(n *syntax.Node) string {
 	for n != nil && n.Kind == syntax.Member {
-		if n = n.Left; n.Kind == syntax.List && len(n.Items) == 1 { // a destructuring pattern
+		n = n.Left
+		if n.Kind == syntax.List && len(n.Items) == 1 { // a destructuring pattern
 			n = n.Items[0]
 		}
 	}

@@ -59,7 +59,8 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	for i, f := range c.features {
 		for seed := range uint64(3) { // Three seeds cover every alias of a YAML key, because no key has more than three spellings.
 			s := c.scenarioWithFeatures(targetForModel("batch"), seed, []int{i})
-			if _, problems := parse.Scenario(f.name, []byte(s.YAMLText), parse.Options{ReadFile: parse.ReadFiles(c.Files)}); len(problems) > 0 {
+			_, problems := parse.Scenario(f.name, []byte(s.YAMLText), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
+			if len(problems) > 0 {
 				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
 				break
 			}
@@ -118,8 +119,11 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 		for s := range c.PairwiseScenarios(targetForModel(model)) {
 			if s.RejectionError == nil {
 				accepted++
-			} else if rejected++; len(s.FeatureNames) > 2 {
-				t.Errorf("%s: a rejected scenario hides other pairs: %v", model, s.FeatureNames)
+			} else {
+				rejected++
+				if len(s.FeatureNames) > 2 {
+					t.Errorf("%s: a rejected scenario hides other pairs: %v", model, s.FeatureNames)
+				}
 			}
 			rejectedAlone[s.FeatureNames[0]] = rejectedAlone[s.FeatureNames[0]] || len(s.FeatureNames) == 1
 			for _, a := range s.FeatureNames {

@@ -15,7 +15,8 @@ func TestOnlyAFullUpdateRemovesUncheckedSections(t *testing.T) {
 			path, m.sections["old"], m.keepsUnchecked = m.path, "stale\n", isPartial
 			m.Check(t, "new", "fresh")
 		})
-		if text, _ := read(t, path); !strings.Contains(string(text), "fresh") || strings.Contains(string(text), "stale") != isPartial {
+		text, _ := read(t, path)
+		if !strings.Contains(string(text), "fresh") || strings.Contains(string(text), "stale") != isPartial {
 			t.Errorf("partial=%v: the file has %q", isPartial, text)
 		}
 	}
@@ -32,7 +33,8 @@ func (r *failureRecorder) Errorf(string, ...any) { r.hasFailed = true }
 func TestMissingFileDoesNotMatchEmptyOutput(t *testing.T) {
 	t.Setenv("GOLDEN", "")
 	r := &failureRecorder{TB: t}
-	if File(r, "testdata/missing.txt", ""); !r.hasFailed {
+	File(r, "testdata/missing.txt", "")
+	if !r.hasFailed {
 		t.Error("the comparison passed")
 	}
 }

@@ -20,7 +20,8 @@ func Repository(seed uint64, fileCount int) iter.Seq2[string, string] {
 		var clients []string
 		for i := range max(2, fileCount/filesPerService) {
 			s := service{name: fmt.Sprintf("%s-%d", g.word(), i), usesKafka: i%2 == 0, isWeak: i%20 == 0 || i%100 == 14}
-			if g.addService(s, i/2); s.usesKafka {
+			g.addService(s, i/2)
+			if s.usesKafka {
 				clients = append(clients, s.name)
 			}
 		}

@@ -180,7 +180,8 @@ func firstFailureMessage(output string) string {
 	_, rest, _ := strings.Cut(output, "--- FAIL")
 	lines := strings.Split(rest, "\n")
 	for _, line := range lines[1:] {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "--- FAIL") && !strings.Contains(line, "simulated hours of load") {
+		line = strings.TrimSpace(line)
+		if line != "" && !strings.HasPrefix(line, "--- FAIL") && !strings.Contains(line, "simulated hours of load") {
 			return line
 		}
 	}

@@ -68,7 +68,8 @@ func Generate(seed int) Scenario {
 
 func (g *generator) generate(seed int) string {
 	g.random = rng.New(uint64(seed), "ordinary", "scenario")
-	if g.clients = []string{"java", "java", "librdkafka", "franz-go"}; seed >= FirstLibrarySeed {
+	g.clients = []string{"java", "java", "librdkafka", "franz-go"}
+	if seed >= FirstLibrarySeed {
 		g.clients = []string{"sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka"}
 	}
 	g.hasLongJobs = g.chance(0.2)

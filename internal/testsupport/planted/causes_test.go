@@ -85,7 +85,8 @@ func TestPlantedBottlenecks(t *testing.T) {
 				c.checkFix(set)
 				sets = append(sets, set)
 			}
-			if c.model = bothModels; len(sets) == 2 { // name: a row of the tally
+			c.model = bothModels
+			if len(sets) == 2 { // name: a row of the tally
 				c.checkShares(sets[0], sets[1])
 			}
 		})

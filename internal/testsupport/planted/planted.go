@@ -120,7 +120,8 @@ func (g *generator) apply(settings string) {
 			parent[outer] = child
 			parent, key = child, name
 		}
-		if parent[key] = g.expand(value); value == "" {
+		parent[key] = g.expand(value)
+		if value == "" {
 			delete(parent, key)
 		}
 	}

@@ -130,7 +130,8 @@ func f(m Metric, label string) {
 	rule := nameRule{"metric", path, []string{"group"}, map[string][]string{path: {"Get", "Metric.Name"}}}
 	got := "\n" + strings.Join(findBadNames(t, p, newDataFlow(p.info, p.files), rule), "\n")
 	for i, line := range strings.Split(code, "\n") {
-		if want := strings.HasSuffix(line, "// want"); want != strings.Contains(got, fmt.Sprintf("\nbad.go:%d:", i+1)) {
+		want := strings.HasSuffix(line, "// want")
+		if want != strings.Contains(got, fmt.Sprintf("\nbad.go:%d:", i+1)) {
 			t.Errorf("%s: reported = %t, want %t", strings.TrimSpace(line), !want, want)
 		}
 	}

@@ -42,7 +42,8 @@ func canMerge(a, b *Range, now sim.Time) bool {
 		return false
 	}
 	shift := float64(b.To.Sub(a.From))
-	if x, y := a.Count*float64(b.To.Sub(b.From)), b.Count*float64(a.To.Sub(a.From)); a.To == b.From && max(x, y) > 0 {
+	x, y := a.Count*float64(b.To.Sub(b.From)), b.Count*float64(a.To.Sub(a.From))
+	if a.To == b.From && max(x, y) > 0 {
 		shift *= math.Abs(x-y) / max(x, y)
 	}
 	return shift*AgeResolution <= float64(now.Sub(b.To))

@@ -19,7 +19,8 @@ func TestMergeOldRangesKeepsRecordsAndTheirAge(t *testing.T) {
 	}
 	now := ranges[steps-1].To
 	var q Queue
-	if q.SetRanges(MergeOld(ranges, now)); q.recordCount != total || len(q.ranges) > steps/25 {
+	q.SetRanges(MergeOld(ranges, now))
+	if q.recordCount != total || len(q.ranges) > steps/25 {
 		t.Fatalf("got %g records in %d ranges, want %g in at most %d", q.recordCount, len(q.ranges), total, steps/25)
 	}
 	for i, n := range arrived[:steps-1] {

@@ -54,7 +54,8 @@ func (q *Queue) push() *Range {
 func (q *Queue) Take(count float64, out []Range) []Range {
 	for count > Epsilon && q.headIndex < len(q.ranges) {
 		l := &q.ranges[q.headIndex]
-		if out = append(out, *l); l.Count <= count {
+		out = append(out, *l)
+		if l.Count <= count {
 			count -= l.Count
 			q.recordCount -= l.Count
 			q.headIndex++
@@ -114,7 +115,8 @@ func (q *Queue) FetchInto(
 		}
 		if part := min(l.Count, allowances[k].remainingRecords); part > 0 {
 			first := buffer.push()
-			if *first = *l; read == nil {
+			*first = *l
+			if read == nil {
 				l.splitOff(first, part)
 			} else {
 				*first, *l = read(*l, part)

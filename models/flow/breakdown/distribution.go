@@ -139,7 +139,8 @@ func (d *Distribution) AddSample(waits []wait.Observation, weight float64, perio
 	for i := range waits {
 		o := wait.Observation{At: period.Middle().Sub(0), Weight: waits[i].Weight * weight, Parts: waits[i].Parts, Origin: client}
 		o.Origin.Path = waits[i].Origin.Path
-		if d.Add(&o); o.Parts.Total() > longest.Total() {
+		d.Add(&o)
+		if o.Parts.Total() > longest.Total() {
 			longest = o.Parts
 		}
 	}
@@ -290,7 +291,8 @@ func Explain(metric string, statistic wait.Statistic, figure float64, sources ..
 			if statistic == wait.Max && b.sum.Total() < b.explained*figure/bucketRatio {
 				continue // Shorter waits do not explain a peak.
 			}
-			if all.Observe(new(b.mean())); b.sum.Total() > heaviest.sum.Total() {
+			all.Observe(new(b.mean()))
+			if b.sum.Total() > heaviest.sum.Total() {
 				heaviest = *b
 			}
 		}

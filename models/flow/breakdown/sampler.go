@@ -49,7 +49,8 @@ func (s *Sampler[R]) Add(record R, during timespan.Span, length time.Duration, w
 	d, at, seconds := &s.distribution, during.To.Sub(0), length.Seconds()
 	if d.keepsAll {
 		b := d.bucketOf(seconds)
-		if b.weight += weight; 2*(b.weight-b.explained) > b.explained {
+		b.weight += weight
+		if 2*(b.weight-b.explained) > b.explained {
 			b.explain(s.observe(record))
 		}
 	}

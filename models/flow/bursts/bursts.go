@@ -68,7 +68,8 @@ func WritesOf(polls []Poll, commitEvery time.Duration) (writes []Write) {
 		for commitEvery > 0 && n < len(polls) && polls[n].From < due {
 			n++
 		}
-		if due = max(due, polls[n-1].To); commitEvery == 0 {
+		due = max(due, polls[n-1].To)
+		if commitEvery == 0 {
 			due = 0
 		}
 		for _, p := range polls[:n] {
@@ -145,7 +146,8 @@ func PeakOf(writes []Write, polls []Poll, nextMeasurement func(sim.Time) sim.Tim
 		for ; len(polls) > 0 && polls[0].To <= at; polls = polls[1:] {
 			lag -= polls[0].Records
 		}
-		if lag += w.Records; lag > peak.Records {
+		lag += w.Records
+		if lag > peak.Records {
 			peak = Peak{at, lag}
 		}
 	}

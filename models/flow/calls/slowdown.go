@@ -24,10 +24,12 @@ func publishLimitAt(p *setup.Scenario, service int, rate float64) (l timelapse.P
 	w := &p.Clients[*s.Publishes]
 	c := &w.Spec.Config
 	byClient, total := producers.OversizedFractions(w.Spec, w.Spec.RecordSize, &p.Spec.Topics[w.Spec.Topic])
-	if l.FailedFraction = byClient; s.Acknowledged && c.Acks != scenario.AcksNone {
+	l.FailedFraction = byClient
+	if s.Acknowledged && c.Acks != scenario.AcksNone {
 		l.FailedFraction = total
 	}
-	if l.RecordsPerSecond, l.Timeout = rate, c.DeliveryTimeout; rate > 0 && !s.Acknowledged {
+	l.RecordsPerSecond, l.Timeout = rate, c.DeliveryTimeout
+	if rate > 0 && !s.Acknowledged {
 		buffer := float64(w.Spec.Instances) * w.BufferCapacityRecords()
 		l.RecordsPerSecond, l.Timeout = max(rate, buffer/c.DeliveryTimeout.Seconds()), c.MaxBlock
 		l.BurstSeconds = buffer / l.RecordsPerSecond

@@ -63,7 +63,8 @@ func (st *Stage) explainRequests(w *timelapse.LatencyWait) wait.Observation {
 		}
 		seconds, period := total/w.Requests, timespan.Ending(w.At, timespan.Scale(time.Second, latency))
 		cause := st.serviceRun.causesByService[w.Publisher].during(timelapse.PublishDelay(delay), period, seconds)
-		if o.Parts.AddInProportion(cause.Parts, seconds); seconds > longest {
+		o.Parts.AddInProportion(cause.Parts, seconds)
+		if seconds > longest {
 			producer := *st.Spec.Services[w.Publisher].Publishes
 			longest, o.Origin = seconds, st.OriginOf(producer, st.Spec.Producers[producer].Topic)
 			o.Origin.Path = cause.Origin.Path

@@ -113,7 +113,8 @@ func (cs *clusterSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 		if gain := c.fetchBytesPerSecond - cs.regularLoad.bytesPerSecondByPartition[c.partition]; gain > 0 {
 			soonest = min(soonest, c.missingBytes/gain)
 		}
-		if from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]; c.fetchBytesPerSecond > 0 {
+		from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]
+		if c.fetchBytesPerSecond > 0 {
 			cs.addToFetchStats(c, &from.outboundCatchUp, &to.inboundCatchUp)
 		}
 	}
@@ -173,7 +174,8 @@ func (cs *clusterSimulator) addBandwidthDemands(j *job, t *partitionMove) {
 func (cs *clusterSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, leader kafka.BrokerID, inSync int) {
 	rate, followers := cs.regularLoad.bytesPerSecondByPartition[t.Partition], inSync-1
 	for i := range t.replicas {
-		if c := &t.replicas[i]; c.missingBytes == 0 && c.broker != leader && cs.regularLoad.activeFaultByBroker[c.broker] == nil {
+		c := &t.replicas[i]
+		if c.missingBytes == 0 && c.broker != leader && cs.regularLoad.activeFaultByBroker[c.broker] == nil {
 			cs.bandwidthByBroker[c.broker].inboundThrottleBudget.remainingBytesPerSecond -= rate
 			if !slices.Contains(cs.replicasByPartition[t.Partition], c.broker) {
 				followers++
@@ -187,7 +189,8 @@ func (cs *clusterSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, l
 
 // assignFetcher looks up the fetcher that serves a replica and resets the fetcher's budget.
 func (cs *clusterSimulator) assignFetcher(p int32, c *laggingReplica) {
-	if ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}; c.fetcherPool == nil || c.fetcherPool.leaderAndFollower != ends {
+	ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}
+	if c.fetcherPool == nil || c.fetcherPool.leaderAndFollower != ends {
 		if cs.fetcherPools[ends] == nil {
 			rate := batch.MaxFetcherThroughput(cs.Cluster.Broker(c.sourceBroker), cs.Cluster.Broker(c.broker),
 				cs.Spec.Clusters[cs.Cluster.ClusterOf(c.broker)].Windows().Replication())
@@ -284,7 +287,8 @@ func (cs *clusterSimulator) recordCatchUpTraffic() {
 			c.unreportedCatchUpBytes = load.Traffic{}
 		}
 	}
-	if cs.unreportedTrafficPeriod = (timespan.Span{}); len(s.Brokers) > 0 {
+	cs.unreportedTrafficPeriod = (timespan.Span{})
+	if len(s.Brokers) > 0 {
 		s.SpreadOverWholeSeconds()
 		cs.Load.AddExtra(s)
 	}

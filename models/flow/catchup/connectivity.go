@@ -16,7 +16,8 @@ import (
 // delayJobsUntilControllerIsActive postpones the reassignments that are submitted, and the catch-up of
 // the brokers that restart, while no controller is reachable.
 func (cs *clusterSimulator) delayJobsUntilControllerIsActive() {
-	if cs.quorum = cs.Faults.QuorumForCatchUp(cs.clusterIndex); cs.quorum == nil {
+	cs.quorum = cs.Faults.QuorumForCatchUp(cs.clusterIndex)
+	if cs.quorum == nil {
 		return
 	}
 	for i := range cs.jobs {

@@ -38,11 +38,13 @@ func (cs *clusterSimulator) recordContention(step timespan.Span) {
 		if out := cs.bandwidthByBroker[b].outboundCatchUp; out.bytesPerSecond > n.bytesPerSecond {
 			n = out
 		}
-		if sum += n.bytesPerSecond; n.bytesPerSecond > busiest.bytesPerSecond {
+		sum += n.bytesPerSecond
+		if n.bytesPerSecond > busiest.bytesPerSecond {
 			busiest = n
 		}
 	}
-	if step.From = max(step.From, sim.Time(cs.Spec.Warmup)); busiest.bytesPerSecond == 0 || step.To <= step.From {
+	step.From = max(step.From, sim.Time(cs.Spec.Warmup))
+	if busiest.bytesPerSecond == 0 || step.To <= step.From {
 		return
 	}
 	if cs.contentionByTopic == nil {

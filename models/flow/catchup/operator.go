@@ -67,7 +67,8 @@ func (cs *clusterSimulator) pollOperator(until sim.Time) sim.Time {
 		return until
 	}
 	state, validUntil := cs.clusterStateForOperator()
-	if until = min(until, validUntil); len(o.pendingRestarts) > 0 {
+	until = min(until, validUntil)
+	if len(o.pendingRestarts) > 0 {
 		until = min(until, sim.Time(o.pendingRestarts[0].At))
 	}
 	for at := cs.now; at < until; {
@@ -77,7 +78,8 @@ func (cs *clusterSimulator) pollOperator(until sim.Time) sim.Time {
 		}
 		at = min(until, at.Add(interval))
 		// The time of StartBroker is already part of the fault that stopped the broker.
-		if action := o.Reconcile(at.Sub(0), state); action.Kind != operator.Wait && action.Kind != operator.StartBroker {
+		action := o.Reconcile(at.Sub(0), state)
+		if action.Kind != operator.Wait && action.Kind != operator.StartBroker {
 			o.action = action
 			return at
 		}
@@ -198,7 +200,8 @@ func (cs *clusterSimulator) addFault(b *faults.BrokerFault, tasks []int) {
 // without brokers is dropped, and the tasks that its catch-up would have finished are returned.
 func (cs *clusterSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker kafka.BrokerID) (tasks []int) {
 	cs.regularLoad.validUntil = cs.now
-	if b.RemoveBroker(broker); len(b.Brokers) > 0 {
+	b.RemoveBroker(broker)
+	if len(b.Brokers) > 0 {
 		return nil
 	}
 	cs.faults = slices.DeleteFunc(cs.faults, func(x *faults.BrokerFault) bool { return x == b })
@@ -247,7 +250,8 @@ func (cs *clusterSimulator) checkTargets(b *faults.BrokerFault) {
 		}
 	}
 	for i := 0; len(b.Brokers) == 0 && i < len(cs.Spec.Faults); i++ {
-		if f := &cs.Spec.Faults[i]; f == b.ScenarioFault && !slices.Contains(cs.Warnings(), faults.SkippedFaultWarning(i, f)) {
+		f := &cs.Spec.Faults[i]
+		if f == b.ScenarioFault && !slices.Contains(cs.Warnings(), faults.SkippedFaultWarning(i, f)) {
 			cs.Warn(faults.SkippedFaultWarning(i, f))
 		}
 	}

@@ -133,7 +133,8 @@ func (o *clusterOperator) observeQuorum(s *operator.ClusterState) {
 	}
 	var serving []int
 	for _, i := range o.config.VoterBrokerIndexes() {
-		if s.ControllerVoterIDs = append(s.ControllerVoterIDs, i+1); s.BrokerStates[i] == operator.Serving {
+		s.ControllerVoterIDs = append(s.ControllerVoterIDs, i+1)
+		if s.BrokerStates[i] == operator.Serving {
 			serving = append(serving, i+1)
 		}
 	}

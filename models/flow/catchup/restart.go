@@ -95,7 +95,8 @@ func (cs *clusterSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) b
 	}
 	failedLater, oneReturns := 0, false
 	for _, x := range cs.replicasByPartition[p] {
-		if later := cs.regularLoad.activeFaultByBroker[x]; later != nil && later.At > b.At && cs.findLaggingReplica(p, x) == nil {
+		later := cs.regularLoad.activeFaultByBroker[x]
+		if later != nil && later.At > b.At && cs.findLaggingReplica(p, x) == nil {
 			failedLater, oneReturns = failedLater+1, oneReturns || later.Downtime != scenario.Forever && !later.LosesLogs()
 		}
 	}

@@ -44,7 +44,8 @@ func (st *Stage) simulateCluster(clusterIndex int) {
 		Stage: st, clusterIndex: clusterIndex, brokers: st.Cluster.BrokersOf(clusterIndex), jobs: st.jobsOf(clusterIndex),
 	}
 	cs.delayJobsUntilControllerIsActive()
-	if cs.startOperator(); len(cs.jobs) == 0 && cs.operator == nil {
+	cs.startOperator()
+	if len(cs.jobs) == 0 && cs.operator == nil {
 		return
 	}
 	for i := range st.Faults.BrokerFaults() {
@@ -83,7 +84,8 @@ func (cs *clusterSimulator) run() {
 			cs.measureLoad()
 		}
 		next, youngest := cs.startDueJobs(cs.regularLoad.validUntil)
-		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
+		cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
+		if slices.ContainsFunc(cs.jobs, hasStarted) {
 			minStep := max(cs.now.Sub(youngest)/steps, shortestStep) * time.Duration(cs.stepMultiple())
 			soonest := cs.allocateBandwidth(min(max(minStep, SampleInterval), next.Sub(cs.now)))
 			cs.runStep(cs.pollOperator(min(cs.now.Add(max(soonest, minStep)), next)).Sub(cs.now))
@@ -193,7 +195,8 @@ func (cs *clusterSimulator) startJob(j *job) {
 	}
 	for i := range j.moves {
 		t := &j.moves[i]
-		if t.StartedAt, t.CompletedAt = sim.Never, sim.Never; j.limiter != nil {
+		t.StartedAt, t.CompletedAt = sim.Never, sim.Never
+		if j.limiter != nil {
 			j.limiter.Add(i, t.OldReplicas, t.NewReplicas)
 		} else {
 			cs.startMove(j, t)
@@ -276,7 +279,8 @@ func (cs *clusterSimulator) runStep(step time.Duration) {
 		if missing > 0 || j.brokerFault == nil && !cs.hasController() {
 			return
 		}
-		if t.CompletedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1; j.brokerFault == nil {
+		t.CompletedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1
+		if j.brokerFault == nil {
 			cs.Cluster.AddReassignment(t.Reassignment)
 			cs.changeReplicasAndUpdateTraffic(t.Partition, func() { cs.replicasByPartition[t.Partition] = t.NewReplicas })
 			for i := range t.replicas {

@@ -56,7 +56,8 @@ func TestHistoryIsRenewedOnlyAfterTheLoadChanges(t *testing.T) {
 	t.Parallel()
 	st := newStage(t)
 	first := st.CleanedLog(1, 0)
-	if st.DiscardIfOutdated(); st.CleanedLog(1, 0) != first {
+	st.DiscardIfOutdated()
+	if st.CleanedLog(1, 0) != first {
 		t.Error("the cleaners were simulated again for the same load")
 	}
 	st.Streams[0].DropPeriods = []timespan.Span{{To: sim.Time(5 * time.Hour)}}

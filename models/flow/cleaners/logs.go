@@ -29,7 +29,8 @@ func (logs Logs) replace(sizes []float64, sizeOf func(l *compaction.Log) float64
 		if l == nil {
 			continue
 		}
-		if sizes[p] = known[l]; sizes[p] == 0 {
+		sizes[p] = known[l]
+		if sizes[p] == 0 {
 			sizes[p] = sizeOf(l)
 			known[l] = sizes[p]
 		}

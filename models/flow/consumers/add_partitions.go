@@ -125,7 +125,8 @@ func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
 			return false
 		}
 		// The first owner of a partition finds no committed offset and follows auto.offset.reset.
-		if x.resetToLatest = way.None; x.ownerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.spec.Config) {
+		x.resetToLatest = way.None
+		if x.ownerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.spec.Config) {
 			x.resetToLatest = way.NewPartitions
 		}
 		x.blockedSince, x.unownedSince, g.blockedPartitions = g.now, sim.Never, append(g.blockedPartitions, p)

@@ -53,13 +53,15 @@ func (a *unevenArrivals) scheduleGains(g *group) {
 		for _, x := range g.streams[k].Steerings() {
 			current := 1.0
 			change := func(at sim.Time, gain float64) {
-				if gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep)); gain != current {
+				gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep))
+				if gain != current {
 					current = gain
 					g.scheduleAction(at, func() { a.setGain(g, k, gain) })
 				}
 			}
 			for i, gain := range x.Gains {
-				if change(gain.From, gain.Multiple); i+1 == len(x.Gains) || x.Gains[i+1].From > gain.To {
+				change(gain.From, gain.Multiple)
+				if i+1 == len(x.Gains) || x.Gains[i+1].From > gain.To {
 					change(gain.To, 1)
 				}
 			}
@@ -84,7 +86,8 @@ func (a *unevenArrivals) withhold(g *group, p int32, change float64) {
 	if a.withheldShares == nil {
 		a.withheldShares = make([]float64, len(g.partitions))
 	}
-	if a.withheldShares[p] += change; a.withheldShares[p] < backlog.Epsilon {
+	a.withheldShares[p] += change
+	if a.withheldShares[p] < backlog.Epsilon {
 		a.withheldShares[p] = 0
 	}
 	a.updateArrivalShare(g, p)

@@ -169,7 +169,8 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		}
 		f.delays = nil
 		sent, isSpread := f.records, remainingTime > setup.ShortestGroupStep || f.hasBegun
-		if f.records.Count = 0; f.span.To > g.now {
+		f.records.Count = 0
+		if f.span.To > g.now {
 			f.records.Count = sent.Count
 			sent, f.records = f.records.Split(sent.Count * float64(g.now-f.span.From) / float64(f.span.To-f.span.From))
 			f.span.From, f.hasBegun = g.now, true

@@ -27,10 +27,12 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 		spec.Groups[0].State = &state
 		g := simulateGroup(spec)
 		const session = 45 * time.Second // session timeout; the other members notice up to one 3 s heartbeat later
-		if pause := g.metrics.longestRebalancePause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
+		pause := g.metrics.longestRebalancePause - c.load
+		if pause < session-3*time.Second || pause > session+4*time.Second {
 			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestRebalancePause, session, c.load)
 		}
-		if most := 300 * c.checkpoint.Seconds(); !(g.metrics.duplicatesByTopic[0] > 0 && g.metrics.duplicatesByTopic[0] <= most) {
+		most := 300 * c.checkpoint.Seconds()
+		if !(g.metrics.duplicatesByTopic[0] > 0 && g.metrics.duplicatesByTopic[0] <= most) {
 			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago",
 				g.metrics.duplicatesByTopic[0], c.checkpoint)
 		}

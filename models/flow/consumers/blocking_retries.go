@@ -219,7 +219,8 @@ func (b *blockingRetries) keepsBlocked(g *group, p int32) bool {
 		return false
 	}
 	q := &b.queues[p]
-	if isHeld := x.resetToLatest == way.None && (q.isHeld || g.blockedBacklog(p, g.now) > q.recordsUntilFailure); isHeld && !q.isHeld {
+	isHeld := x.resetToLatest == way.None && (q.isHeld || g.blockedBacklog(p, g.now) > q.recordsUntilFailure)
+	if isHeld && !q.isHeld {
 		q.isHeld, b.heldCount = true, b.heldCount+1
 	} else if !isHeld && q.isHeld {
 		q.isHeld, q.retryEnd, b.heldCount = false, 0, b.heldCount-1
@@ -238,7 +239,8 @@ func (b *blockingRetries) canProcessHeldPartition(g *group, p int32) bool {
 // advanceHeldPartitions processes the held partitions until next, and gives those that have caught
 // up back to their owners.
 func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
-	if b.oldestRecord.age = 0; b.heldCount == 0 {
+	b.oldestRecord.age = 0
+	if b.heldCount == 0 {
 		return
 	}
 	b.computeMemberBudgets(g, next.Sub(g.now).Seconds())
@@ -254,7 +256,8 @@ func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 		g.metrics.lagFreeLoadHistogram.Add(g.recordsBetween(g.now, next)/next.Sub(g.now).Seconds(), 0, undelayed)
 	}
 	for _, i := range g.laggingMembers { // The time spent on held partitions delays the member's current poll.
-		if m, x := &g.members[i], &b.budgets[i]; m.pollRecordCount > 0 {
+		m, x := &g.members[i], &b.budgets[i]
+		if m.pollRecordCount > 0 {
 			m.pollEnd = m.pollEnd.Add(time.Duration((x.startSeconds - x.seconds) * float64(time.Second)))
 		}
 	}
@@ -271,7 +274,8 @@ func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 
 // noteOldest makes r the oldest blocked record, if the ranges that it stands for have an older one.
 func (b *blockingRetries) noteOldest(r waitingRecord, ranges []backlog.Range) {
-	if r.age = r.at.Sub(backlog.OldestTimestamp(ranges, r.at)); r.age > b.oldestRecord.age {
+	r.age = r.at.Sub(backlog.OldestTimestamp(ranges, r.at))
+	if r.age > b.oldestRecord.age {
 		b.oldestRecord = r
 	}
 }
@@ -333,7 +337,8 @@ func (b *blockingRetries) processHeldPartition(g *group, p int32, next sim.Time)
 			}
 			end, records, hadToWait := b.processHeldRange(g, l, q, at, limit, budget.speed)
 			at = end
-			if budget.seconds -= records / throughput; !hadToWait {
+			budget.seconds -= records / throughput
+			if !hadToWait {
 				undelayed += records
 			}
 		}

@@ -35,7 +35,8 @@ func (st *Stage) ApplyCacheEviction() error {
 		}
 		rerun := st.groups[i]
 		rerun.coldReads.ShareDisks(others)
-		if runGroups(rerun); rerun.isCanceled {
+		runGroups(rerun)
+		if rerun.isCanceled {
 			return st.Ctx.Err()
 		}
 		for _, s := range rerun.coldReads.DiskReadLoads {
@@ -64,12 +65,14 @@ func (g *group) applyDiskReads(next sim.Time) {
 	horizon, wanted, readers := g.coldReads.BeginStep(g.now), 0.0, 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		if m.diskSecondsPerRecord = 0; g.readsFromDisk(m, horizon) {
+		m.diskSecondsPerRecord = 0
+		if g.readsFromDisk(m, horizon) {
 			readers, wanted = readers+1, wanted+g.meanRecordBytes*g.maxThroughput(m)
 		}
 	}
 	allowed, _ := g.quota.maxRate(g.now, next)
-	if wanted = min(wanted, g.meanRecordBytes*allowed); readers == 0 {
+	wanted = min(wanted, g.meanRecordBytes*allowed)
+	if readers == 0 {
 		g.coldReads.Pause()
 	} else if capacity := g.coldReads.Read(timespan.Span{From: g.now, To: next}, wanted); wanted > capacity {
 		for _, i := range g.laggingMembers {

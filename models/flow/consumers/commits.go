@@ -114,7 +114,8 @@ func (g *group) appendCommittedLag(lags []float64, at sim.Time, waiting float64)
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		if lag[x.topicIndex] += g.blockedBacklog(p, at); x.recordsVisibleAt > at {
+		lag[x.topicIndex] += g.blockedBacklog(p, at)
+		if x.recordsVisibleAt > at {
 			lag[x.topicIndex] -= g.arrivedWhileBlocked(p, at)
 		}
 	}

@@ -134,7 +134,8 @@ func (r *compactedReader) read(l backlog.Range, m *member, count float64) (first
 	for i := range parts {
 		first.Count -= r.countSuperseded(&l, m, &parts[i], offsets)
 	}
-	if first.Count = min(count, max(0, first.Count)); first.Count > backlog.Epsilon && first.Count < offsets/2 {
+	first.Count = min(count, max(0, first.Count))
+	if first.Count > backlog.Epsilon && first.Count < offsets/2 {
 		// Most survivors are near the end. Shorten the range so that its middle is their median.
 		median, _ := l.Split(offsetsHolding(&l, parts, first.Count/2, offsets))
 		first.From = max(first.From, median.To-(first.To-median.To))

@@ -83,7 +83,8 @@ func (p *deliveryProgress) appendTimeSeriesPoint(g *group, point, now sim.Time) 
 	scale := 1.0
 	work := total *
 		(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount + g.processingCost.clientOverheadSecondsPerRecord)
-	if available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds(); work > available {
+	available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds()
+	if work > available {
 		scale = available / work
 	}
 	for t, n := range counts {

@@ -69,7 +69,8 @@ func (r *metadataRefresher) refresh(g *group) (isDone bool) {
 			isDone = isDone && !isStalled
 			continue
 		}
-		if leaders[x.ownerIndex] = append(leaders[x.ownerIndex], p.Deposed.LeaderBefore[global]); isStalled {
+		leaders[x.ownerIndex] = append(leaders[x.ownerIndex], p.Deposed.LeaderBefore[global])
+		if isStalled {
 			stalled[x.ownerIndex] = append(stalled[x.ownerIndex], x)
 		}
 	}

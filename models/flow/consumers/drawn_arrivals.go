@@ -235,12 +235,14 @@ func (d *drawnArrivals) beginStep(g *group, next sim.Time) {
 	if g.isDisturbed() {
 		d.activeUntil = next.Add(d.settlingTime)
 	}
-	if d.isActive = d.evenUntil(g, next) < next; !d.isActive {
+	d.isActive = d.evenUntil(g, next) < next
+	if !d.isActive {
 		return
 	}
 	d.remainingSteps--
 	for i := range g.members {
-		if d.rangesByMember[i] = d.rangesByMember[i][:0]; g.membership.Members[i].Up || g.recordsArrivingFor(&g.members[i]) > 0 {
+		d.rangesByMember[i] = d.rangesByMember[i][:0]
+		if g.membership.Members[i].Up || g.recordsArrivingFor(&g.members[i]) > 0 {
 			g.markLagging(int32(i))
 		}
 	}
@@ -271,7 +273,8 @@ func (d *drawnArrivals) drawRecords(
 	for s.recordsUntilNext < expected {
 		at := step.From.Add(timespan.Scale(step.To.Sub(step.From), s.recordsUntilNext/expected))
 		run := d.currentRun(g, s, k, d.random.IntN(len(s.instances)))
-		if run.remainingRecords--; run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
+		run.remainingRecords--
+		if run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
 			run.remainingRecords = math.Floor(run.remainingRecords + d.random.Float64())
 		}
 		deliver(backlog.Range{Count: 1, From: at, To: at, Partition: run.partition})
@@ -325,7 +328,8 @@ func (d *drawnArrivals) currentRun(g *group, s *arrivalSource, k, instance int) 
 	}
 	draw, number := d.random.Float64(), 0
 	for ; number < g.growth.createdPartitionCountOf(stream)-1; number++ {
-		if draw -= stream.currentFractionOfPartition(number); draw < 0 {
+		draw -= stream.currentFractionOfPartition(number)
+		if draw < 0 {
 			break
 		}
 	}
@@ -377,7 +381,8 @@ func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
 	}
 	defer receive(next)
 	for at := g.now; c.Up && !c.Paused && at < next; {
-		if receive(at); m.pollRecordCount == 0 {
+		receive(at)
+		if m.pollRecordCount == 0 {
 			if at >= m.nextCommitAt && at >= m.busy.To && g.membership.CanCommit(i) {
 				g.commit(m, at)
 			}
@@ -389,7 +394,8 @@ func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
 				continue
 			}
 		}
-		if at = m.pollEnd; at > next || !g.endPoll(i) {
+		at = m.pollEnd
+		if at > next || !g.endPoll(i) {
 			return
 		}
 	}

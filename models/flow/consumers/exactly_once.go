@@ -63,7 +63,8 @@ func (o *openTransactions) leaveOpen(g *group, member int32, resumesAt sim.Time,
 	abortAt := began.Add(g.spec.Writer.Config.TransactionTimeout + g.random.UniformDuration(0, o.checkInterval))
 	t := effects.OpenTransaction{Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.spec.Forward}
 	o.stalledUntil[member] = resumesAt
-	if t.PartitionNumbers = o.drawPartitions(g, member, max(0, g.now.Sub(began)-unsent)); len(t.PartitionNumbers) > 0 {
+	t.PartitionNumbers = o.drawPartitions(g, member, max(0, g.now.Sub(began)-unsent))
+	if len(t.PartitionNumbers) > 0 {
 		o.report(t)
 	}
 }
@@ -87,7 +88,8 @@ func (o *openTransactions) drawPartitions(g *group, member int32, age time.Durat
 		if g.members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
 			continue
 		}
-		if total += max(1, records); g.keyedOutputPartitions > 0 {
+		total += max(1, records)
+		if g.keyedOutputPartitions > 0 {
 			numbers = append(numbers, x.partitionNumber%outputs)
 		}
 	}
@@ -108,7 +110,8 @@ func (o *openTransactions) leaveOpenUntilEvent(g *group, member int32, kind memb
 		return
 	}
 	resumesAt := sim.Never
-	if i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == kind && e.member == member }); i >= 0 {
+	i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == kind && e.member == member })
+	if i >= 0 {
 		resumesAt = g.pendingEvents[i].at
 	}
 	o.leaveOpen(g, member, resumesAt, g.unsentTime(g.now))

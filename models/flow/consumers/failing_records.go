@@ -208,7 +208,8 @@ func (f *failingRecords) countNonBlockingFailures(g *group, processed float64) {
 		f.counts.retried += failed
 		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.Duration, g.timeline.runEnd.Sub(0)))
 		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.now), g.now)/processed)
-		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
+		failed -= f.counts.awaitingRetry
+		if failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
 			f.countReorderedRecords(g, failed, f.schedule.Duration)
 			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.Duration})
 		}
@@ -224,7 +225,8 @@ func drawBinomial(random *rng.Stream, n, p float64) (successes float64) {
 		return min(n, max(0, math.Round(mean+float64(random.Norm()*math.Sqrt(mean*(1-p))))))
 	}
 	for p > 0 {
-		if n -= drawGeometric(random, p); n < 0 {
+		n -= drawGeometric(random, p)
+		if n < 0 {
 			break
 		}
 		successes++

@@ -97,7 +97,8 @@ func (d *departure) translateOffsets(topic int) {
 		if g.partitions[p].topicIndex != topic {
 			continue
 		}
-		if at, offset := &d.positions[p], g.translatedOffset(p); offset >= 0 {
+		at, offset := &d.positions[p], g.translatedOffset(p)
+		if offset >= 0 {
 			at.translatedOffset, at.checkpointAt = max(at.translatedOffset, offset), g.now
 		}
 	}

@@ -142,7 +142,8 @@ func (a *arrival) moveOffset(p int) {
 		g.seekToEnd(int32(p))
 	case a.Switch.Offsets == scenario.EarliestOffsets:
 		a.skipUncopiedRecords(p, logStart, log.DeletionWay())
-		if a.rewindTo(p, logStart, how); a.processedRecords(p) > 0 {
+		a.rewindTo(p, logStart, how)
+		if a.processedRecords(p) > 0 {
 			a.rewindBeforeRun(int32(p))
 		}
 	case hasCheckpoint && translated >= logStart:
@@ -192,7 +193,8 @@ func (a *arrival) skipUncopiedRecords(p int, until sim.Time, how way.Way) {
 // them are processed for the second time.
 func (a *arrival) rewindTo(p int, from sim.Time, how way.Way) {
 	g, x, to := a.group, &a.group.partitions[p], a.processedUntil[p]
-	if a.readsFrom = min(a.readsFrom, from); from >= to {
+	a.readsFrom = min(a.readsFrom, from)
+	if from >= to {
 		return
 	}
 	copies := a.copiedRecords(p, to) - a.copiedRecords(p, from)

@@ -154,7 +154,8 @@ func (fl *fetchLimiter) limitMember(g *group, member int32, rate float64, cause 
 func (fl *fetchLimiter) rateFromLeader(x *groupPartition, now sim.Time) float64 {
 	for k := range fl.limits {
 		if l := &fl.limits[k]; l.Contains(now) && x.partitionNumber < len(l.replicasByTopic[x.topicIndex]) {
-			if rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.replicasByTopic[x.topicIndex][x.partitionNumber][0]); ok {
+			rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.replicasByTopic[x.topicIndex][x.partitionNumber][0])
+			if ok {
 				return rate
 			}
 		}

@@ -209,7 +209,8 @@ func newGroup(run *setup.Run, index int) *group {
 		remoteReads:    new(remotereads.Reader),
 	}
 	g.timeline.loadEnd, g.timeline.runEnd = run.LoadAndRunEnd()
-	if g.residence = wholeRun(); run.StandbyGroups.WithIndex(index) != nil {
+	g.residence = wholeRun()
+	if run.StandbyGroups.WithIndex(index) != nil {
 		g.residence.measured.From, g.residence.running.From = sim.Never, sim.Never // until scheduleArrival knows the times
 	}
 	topics := g.subscribe(spec, run.Streams)
@@ -284,7 +285,8 @@ func (g *group) form() {
 	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
 	for p := range g.partitions {
 		x := &g.partitions[p]
-		if x.blockedSince, x.unownedSince = 0, 0; x.ownerIndex != noOwner {
+		x.blockedSince, x.unownedSince = 0, 0
+		if x.ownerIndex != noOwner {
 			x.blockedSince, x.unownedSince = sim.Never, sim.Never
 			g.adjustMemberShares(int32(p), x.ownerIndex, 1)
 			g.state.SetHolder(int32(p), x.ownerIndex)
@@ -315,7 +317,8 @@ func (g *group) adjustMemberShares(p, member int32, sign float64) {
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
 			w, part := &g.members[member].recordFractionByStream[k], sign*s.currentFractionOfPartition(x.partitionNumber)
-			if *w += part; *w < 1e-12 { // Clear the tiny remainder that floating-point rounding leaves.
+			*w += part
+			if *w < 1e-12 { // Clear the tiny remainder that floating-point rounding leaves.
 				*w = 0
 			}
 			g.readableFractionByStream[k] += part

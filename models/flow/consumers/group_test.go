@@ -70,7 +70,8 @@ func TestRollingRestartCausesExpectedRebalancesAndLag(t *testing.T) {
 			if got := time.Duration(g.metrics.LagTime.Max()); got < c.minLag || got > c.maxLag {
 				t.Errorf("the oldest record waited for %v, want %v to %v", got, c.minLag, c.maxLag)
 			}
-			if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*startup, time.Second) {
+			downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime
+			if !flowtest.IsNear(downtime, 4*startup, time.Second) {
 				t.Errorf("members were away for %v in all, want four times %v", downtime, startup)
 			}
 			// A leaving member commits all its offsets. A member that gives up partitions to a new
@@ -185,7 +186,8 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 	if fewest := g.metrics.memberCountDistribution.Min(); fewest != 3 {
 		t.Errorf("at least %d of 4 members were running, want 3", fewest)
 	}
-	if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*24*time.Second, time.Second) {
+	downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime
+	if !flowtest.IsNear(downtime, 4*24*time.Second, time.Second) {
 		t.Errorf("members were down for %v in all, want four times 24 s", downtime)
 	}
 }

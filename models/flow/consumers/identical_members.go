@@ -29,7 +29,8 @@ type identicalMemberSets struct {
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
 func (g *group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identical.isStale = next.Sub(g.now) <= slice || g.merger != nil || g.drawn.isActive; g.identical.isStale {
+	g.identical.isStale = next.Sub(g.now) <= slice || g.merger != nil || g.drawn.isActive
+	if g.identical.isStale {
 		for _, i := range g.laggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}

@@ -59,7 +59,8 @@ func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
 		g.drawn.isActive && g.drawn.isPerRecord {
 		return
 	}
-	if m.crashedAt = v.At; commitsFirst {
+	m.crashedAt = v.At
+	if commitsFirst {
 		g.skipRecordInProgress(m, v)
 		return
 	}

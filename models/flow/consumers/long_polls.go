@@ -23,7 +23,8 @@ const minLongPoll = 4 * setup.ShortestGroupStep
 
 // noteTimeBetweenPolls sets the busy period of a member that has just begun to process one poll.
 func (g *group) noteTimeBetweenPolls(m *member) {
-	if policy := g.failing.policy; policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
+	policy := g.failing.policy
+	if policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
 		return // The consumer keeps polling while it retries.
 	}
 	period := timespan.Span{From: m.pollStart, To: m.pollEnd}
@@ -37,7 +38,8 @@ func (g *group) noteTimeBetweenPolls(m *member) {
 
 // setBusy sets the period in which a member does not call poll, unless its client does not notice it.
 func (g *group) setBusy(m *member, period timespan.Span) {
-	if m.busy = (timespan.Span{}); !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
+	m.busy = (timespan.Span{})
+	if !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
 		m.busy, m.busyLimit = period, g.busyLimitOf(m)
 	}
 }
@@ -86,7 +88,8 @@ func (g *group) runMembershipUntil(next sim.Time) {
 			if g.membership.AwaitsPoll(i) {
 				g.rebalanceProgressAt = next
 			}
-			if g.membership.Poll(i); m.busy.To <= next {
+			g.membership.Poll(i)
+			if m.busy.To <= next {
 				m.busy = timespan.Span{}
 			}
 		}

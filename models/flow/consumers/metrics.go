@@ -201,7 +201,8 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
 	}
 	gm.lagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
-	if d -= lagFree; d < time.Microsecond { // The rest is a rounding error.
+	d -= lagFree
+	if d < time.Microsecond { // The rest is a rounding error.
 		g.waits.noteOldest(g, oldest)
 		return
 	}
@@ -228,7 +229,8 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration)
 	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
 		work := max(0, measuredAt.Sub(max(g.now.Add(g.fetchRoundTrip()), readyAt)))
 		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
-		if total += records; records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
+		total += records
+		if records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
 			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
 		}
 	}

@@ -22,7 +22,8 @@ func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
 		for i := range 51 {
 			starts = append(starts, g.now.Add(time.Duration(i)*gap))
 		}
-		if g.metrics.recordAgeOfFurtherFlushes(g, starts); g.metrics.previousStepLag.OldestRecordAge != want {
+		g.metrics.recordAgeOfFurtherFlushes(g, starts)
+		if g.metrics.previousStepLag.OldestRecordAge != want {
 			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.metrics.previousStepLag.OldestRecordAge, want)
 		}
 	}

@@ -105,7 +105,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) - share*v.arrivedByStream[k]
 				end, offset = end+earlier, offset+earlier
 			}
-			if end += share * v.arrivedByStream[k]; hasBacklog {
+			end += share * v.arrivedByStream[k]
+			if hasBacklog {
 				offset += share * s.unabortedRecordsBetween(0, stepEnd)
 			} else {
 				offset += share * (v.arrivedByStream[k] - v.ratesByStream[k]*v.secondsSinceCommitByMember[x.ownerIndex])

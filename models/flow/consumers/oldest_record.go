@@ -34,7 +34,8 @@ func (g *group) withTimeInOutbox(r waitingRecord) waitingRecord {
 	arrivedAt := r.at.Add(-r.age)
 	for _, k := range g.relayedStreams {
 		if s := &g.streams[k]; s.groupTopicIndex == g.partitions[r.partition].topicIndex {
-			if createdAt, cause := s.Delay().OldestAcceptedIn(timespan.Span{From: arrivedAt, To: r.at}); r.at.Sub(createdAt) > r.age {
+			createdAt, cause := s.Delay().OldestAcceptedIn(timespan.Span{From: arrivedAt, To: r.at})
+			if r.at.Sub(createdAt) > r.age {
 				r.age, r.inOutbox, r.outboxCause, r.relay = r.at.Sub(createdAt), arrivedAt.Sub(createdAt), cause, s.ProducerIndex
 			}
 		}

@@ -81,7 +81,8 @@ func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
 		x.backlog = m.fetchBuffer.RemovePartition(v.Partition, share, x.backlog)
 		x.backlog = m.brokerBacklog.RemovePartition(v.Partition, share, x.backlog)
-		if x.laggingReplay = (laggingReplay{}); m.isLagging {
+		x.laggingReplay = (laggingReplay{})
+		if m.isLagging {
 			g.noteLaggingReplay(x, timespan.Span{From: max(0, since), To: v.At}, done*share)
 		}
 		g.adjustMemberShares(v.Partition, v.Member, -1)
@@ -132,16 +133,19 @@ func (g *group) returnInFlightRecords(
 		l.Count -= part.Count
 		m.revokedRecordCount += part.Count
 		part.Partition = v.Partition
-		if skipped := part; stored > done {
+		skipped := part
+		if stored > done {
 			skipped.Count *= stored - done
 			g.dropRecords(&skipped, m, anyTopic, way.OfEarlyCommit(g.spec))
 		}
-		if redelivered := part; done > stored {
+		redelivered := part
+		if done > stored {
 			redelivered.Count *= done - stored
 			redelivered.Redelivered, redelivered.Way = true, way.None
 			returned = append(returned, redelivered)
 		}
-		if part.Count *= 1 - max(done, stored); part.Count > 0 {
+		part.Count *= 1 - max(done, stored)
+		if part.Count > 0 {
 			returned = append(returned, part)
 		}
 	}
@@ -230,7 +234,8 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 		if g.share.HasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
 			resume = effects.MedianResumeTime(t.MemberResumeTimes)
 		}
-		if g.delayPartition(t.Partition, resume.At, t.ResumeCause); resume.LagVisibleAt > 0 {
+		g.delayPartition(t.Partition, resume.At, t.ResumeCause)
+		if resume.LagVisibleAt > 0 {
 			hidden = resume.LagVisibleAt
 		}
 	}
@@ -322,7 +327,8 @@ func (g *group) nextMeasurementAroundUnblock() sim.Time {
 func (g *group) unblockPartitions() {
 	before, flushTime := len(g.blockedPartitions), time.Duration(0)
 	defer func() {
-		if g.hasJustUnblockedPartition = len(g.blockedPartitions) < before; g.hasJustUnblockedPartition {
+		g.hasJustUnblockedPartition = len(g.blockedPartitions) < before
+		if g.hasJustUnblockedPartition {
 			g.metrics.recordLagAfterUnblock(g, flushTime)
 		}
 	}()
@@ -435,7 +441,8 @@ func (g *group) totalLag(now sim.Time) (all, visible float64) {
 	for _, p := range g.blockedPartitions {
 		x, arrived := &g.partitions[p], g.arrivedWhileBlocked(p, now)
 		n := max(0, x.backlogWith(arrived)-x.baselineInFlightRecords)
-		if all += n + x.neverVisibleRecords; x.recordsVisibleAt > now || g.isReadableAt(p, now) {
+		all += n + x.neverVisibleRecords
+		if x.recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= arrived
 		}
 		visible += n + g.share.ProcessedInOpenPolls(p)

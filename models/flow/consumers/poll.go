@@ -43,7 +43,8 @@ func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 			at = arrivedUntil
 			continue
 		}
-		if at = m.pollEnd; at > next || !g.endPoll(i) {
+		at = m.pollEnd
+		if at > next || !g.endPoll(i) {
 			break
 		}
 	}
@@ -71,7 +72,8 @@ func (g *group) tryPoll(i int32, at, next sim.Time) bool {
 func (g *group) endPoll(i int32) bool {
 	g.retries.seekToFailedRecord(g, i)
 	g.finishPoll(i)
-	if m := &g.members[i]; g.usesBatchCalls() && g.uneven.awaitsFlushes() {
+	m := &g.members[i]
+	if g.usesBatchCalls() && g.uneven.awaitsFlushes() {
 		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
 	}
 	return g.members[i].busy.To == 0 || !g.membership.AwaitsPoll(i)

@@ -98,7 +98,8 @@ func (g *group) appendTimePerRecord(parts wait.Parts, m *member, step timespan.S
 	var limit wait.State
 	switch seconds {
 	case m.throttleSecondsPerRecord:
-		if limit = m.fetchLimitCause; limit.Event == "" {
+		limit = m.fetchLimitCause
+		if limit.Event == "" {
 			limit = g.quota.causeDuring(step)
 		}
 	case m.diskSecondsPerRecord:

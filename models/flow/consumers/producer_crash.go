@@ -28,7 +28,8 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 				continue
 			}
 			records := st.recordsCrashedDuring(s, timespan.Span{From: start, To: x.RecordsVisibleAt})
-			if lost += records; x.WaitsForFollower {
+			lost += records
+			if x.WaitsForFollower {
 				inFlight := producers.AppendedRequestsPerConnection * st.Spec.Producers[s.ProducerIndex].Instances
 				x.AppendedRecords += min(float64(inFlight), records*s.RecordFractionOfPartition(p.partitionNumber))
 			}

@@ -75,7 +75,8 @@ func (g *group) totalArrivingRecords() float64 {
 // beginStep sets the throttle of each lagging member for the next step.
 func (q *consumerQuota) beginStep(g *group, next sim.Time) {
 	maxRate, isQuota := q.maxRate(g.now, next)
-	if q.isStepLimited = !math.IsInf(maxRate, 1); !q.isStepLimited {
+	q.isStepLimited = !math.IsInf(maxRate, 1)
+	if !q.isStepLimited {
 		return
 	}
 	seconds := next.Sub(g.now).Seconds()

@@ -113,7 +113,8 @@ func (q *randomQueue) resume(g *group, at sim.Time) {
 	}
 	for i := range q.members {
 		m := &q.members[i]
-		if m.partitions = m.partitions[:0]; g.spec.IsShareGroup() {
+		m.partitions = m.partitions[:0]
+		if g.spec.IsShareGroup() {
 			m.partitions = append(m.partitions, g.share.PartitionsInUse(int32(i))...)
 		}
 	}
@@ -159,7 +160,8 @@ func (q *randomQueue) poll(g *group, member int, lag *drawnLag) {
 	if available == 0 && q.recordCount > 0 {
 		available = q.fetch(g, m)
 	}
-	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
+	m.polledCount = min(available, int(g.maxPollRecords()))
+	if m.polledCount > 0 {
 		m.oldest = slices.Min(m.fetched)
 		m.pollEnd = q.now.Add(g.drawn.drawPollTime(g, &g.members[member], q.now, float64(m.polledCount)))
 		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }

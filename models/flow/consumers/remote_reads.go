@@ -65,7 +65,8 @@ func (g *group) remoteFraction(m *member) float64 {
 	remote, total, oldest := 0.0, 0.0, m.nextFetchTimestamp(g.now)
 	for k := range g.streams {
 		records := float64(m.recordFractionByStream[k] * g.streams[k].unabortedRecordsBetween(max(0, oldest), g.now))
-		if total += records; g.remoteReads.IsRemote(g.streams[k].groupTopicIndex, oldest) {
+		total += records
+		if g.remoteReads.IsRemote(g.streams[k].groupTopicIndex, oldest) {
 			remote += records
 		}
 	}

@@ -94,7 +94,8 @@ func (g *group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 		kept := q.Ranges()[:0]
 		before := q.Count()
 		for _, l := range q.Ranges() {
-			if l = g.trimDeletedRecords(topic, start, l, m); l.Count > 0 {
+			l = g.trimDeletedRecords(topic, start, l, m)
+			if l.Count > 0 {
 				kept = append(kept, l)
 			}
 		}

@@ -43,7 +43,8 @@ func (b *blockingRetries) markMembersThatWillSleep(g *group) {
 	for i := range g.members {
 		m, q := &g.members[i], &b.queues[i]
 		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.now {
-			if q.sleep.missedPollAt = sim.Never; m.pollRecordCount > 0 {
+			q.sleep.missedPollAt = sim.Never
+			if m.pollRecordCount > 0 {
 				g.setBusy(m, timespan.Span{From: missedPollAt, To: q.sleep.nextPollAt})
 			}
 		}
@@ -143,7 +144,8 @@ func (b *blockingRetries) beginSleep(g *group, member int32, r failedRecord) {
 	if at > g.timeline.runEnd {
 		at = m.pollEnd
 	}
-	if r.firstFailureAt = min(r.firstFailureAt, at); b.seeksBack {
+	r.firstFailureAt = min(r.firstFailureAt, at)
+	if b.seeksBack {
 		if r.attemptsByMember == nil {
 			r.attemptsByMember = map[int32]int{}
 		}
@@ -222,7 +224,8 @@ func (b *blockingRetries) drawPartitionOf(g *group, member, fallback int32) int3
 	draw := g.failing.random.Float64()
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
-			if draw -= g.partitionFractionOfMember(int32(p), &g.members[member]); draw < 0 {
+			draw -= g.partitionFractionOfMember(int32(p), &g.members[member])
+			if draw < 0 {
 				return int32(p)
 			}
 		}

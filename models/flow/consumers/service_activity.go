@@ -37,8 +37,11 @@ func (a *callActivity) record(g *group, lag float64, isLagFree bool) {
 	var x timelapse.GroupActivity
 	if g.spec.IsShareGroup() {
 		x = shareGroupActivity(g, lag)
-	} else if x = a.consumerGroupActivity(g); isLagFree {
-		x.ArrivalFraction = 1
+	} else {
+		x = a.consumerGroupActivity(g)
+		if isLagFree {
+			x.ArrivalFraction = 1
+		}
 	}
 	limit := int(g.services.maxCallers)
 	x.Backlogged = min(x.Backlogged, limit)
@@ -48,7 +51,8 @@ func (a *callActivity) record(g *group, lag float64, isLagFree bool) {
 		a.periods = a.periods[:n-1]
 	}
 	if n := len(a.periods); n > 0 {
-		if x.From = a.periods[n-1].From; x == a.periods[n-1] {
+		x.From = a.periods[n-1].From
+		if x == a.periods[n-1] {
 			return
 		}
 	}
@@ -80,7 +84,8 @@ func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivit
 	for _, n := range g.arrivalsByStream {
 		all += n
 	}
-	if x.ArrivalFraction = 1; all > 0 {
+	x.ArrivalFraction = 1
+	if all > 0 {
 		const precision = 1000 // Rounding errors must not start a new period.
 		x.ArrivalFraction = math.Round(precision*paced/all) / precision
 	}

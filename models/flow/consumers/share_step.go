@@ -78,7 +78,8 @@ func (g *group) runShareStep(next sim.Time) {
 	g.waits.chargeMembers(g, next)
 	var rateLimit wait.State
 	if rate, isQuota := g.quota.maxRate(g.now, next); g.share.Step(next, rate) {
-		if rateLimit = g.quota.causeDuring(timespan.Span{From: g.now, To: next}); isQuota {
+		rateLimit = g.quota.causeDuring(timespan.Span{From: g.now, To: next})
+		if isQuota {
 			g.quota.addThrottledTime(next.Sub(g.now))
 		}
 	}
@@ -189,7 +190,8 @@ func (g *group) drainSharedBacklog(p int32, next sim.Time, delivered float64) {
 			ranges = ranges[1:]
 		}
 		end := at.Add(timespan.Scale(next.Sub(g.now), done.Count/max(delivered, backlog.Epsilon)))
-		if work := g.spec.Processing.Time; done.To > g.metrics.warmupEnd {
+		work := g.spec.Processing.Time
+		if done.To > g.metrics.warmupEnd {
 			g.shareSteps.latencies.add(g, &latencyRun{
 				topic: x.topicIndex, partition: p, processed: timespan.Span{From: at.Add(work), To: end.Add(work)},
 				first: max(0, at.Sub(done.From)) + work, last: max(0, end.Sub(done.To)) + work, records: done.Count,

@@ -47,7 +47,8 @@ func (st *Stage) finishGroups(set ...int) {
 	for k, i := range set {
 		groups[k] = st.groups[i]
 	}
-	if runGroups(groups...); st.Ctx.Err() != nil {
+	runGroups(groups...)
+	if st.Ctx.Err() != nil {
 		return
 	}
 	for _, i := range set {
@@ -89,7 +90,8 @@ func runGroups(groups ...*group) {
 		if first == nil {
 			break
 		}
-		if first.advanceAndApplyEvents(soonest); first.isCanceled {
+		first.advanceAndApplyEvents(soonest)
+		if first.isCanceled {
 			return
 		}
 	}
@@ -109,7 +111,8 @@ func runGroups(groups ...*group) {
 func (g *group) runUntilRemoteRead() bool {
 	g.remoteReads.TakeTurn()
 	for next := g.nextEventTime(); next != sim.Never && !g.isCanceled; next = g.nextEventTime() {
-		if g.advanceAndApplyEvents(next); g.remoteReads.MustYield() {
+		g.advanceAndApplyEvents(next)
+		if g.remoteReads.MustYield() {
 			return true
 		}
 	}

@@ -25,7 +25,8 @@ func (g *group) commitsEachRecord() bool {
 // the part of its time that has elapsed. The poll may combine several calls, and the record in progress is unprocessed.
 func (g *group) pollProgressAtCrash(m *member, elapsed float64) (processed, committed float64) {
 	n := max(1, m.pollRecordCount)
-	if processed = math.Floor(elapsed*n) / n; g.commitTiming == scenario.CommitAfterEachPoll {
+	processed = math.Floor(elapsed*n) / n
+	if g.commitTiming == scenario.CommitAfterEachPoll {
 		return processed, processed
 	}
 	return processed, min(1, processed+1/n)

@@ -83,7 +83,8 @@ func (st *Stage) newStaleMetadata(g *group, b *faults.BrokerFault) *staleMetadat
 func (st *Stage) lostLeadersOf(g *scenario.Group, b *faults.BrokerFault) (positions []int) {
 	byPartition := map[int]int{}
 	for _, x := range st.Cluster.InterimLeaders() {
-		if replicas := st.Cluster.Replicas(x.Partition); x.From == b.At {
+		replicas := st.Cluster.Replicas(x.Partition)
+		if x.From == b.At {
 			byPartition[int(x.Partition)] = 1 + slices.IndexFunc(b.Brokers, func(id kafka.BrokerID) bool {
 				return slices.Contains(replicas, id)
 			})

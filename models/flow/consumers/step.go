@@ -79,14 +79,16 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 		return slice, slice
 	}
 	slice, g.rebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
-	if step = g.retries.stepLength(g, slice); step > 0 {
+	step = g.retries.stepLength(g, slice)
+	if step > 0 {
 		return step, step
 	}
 	if g.drawn.isActive {
 		step = g.drawn.stepLength(g, slice)
 		return step, step
 	}
-	if step = g.stepLengthDuringOutage(); step > slice {
+	step = g.stepLengthDuringOutage()
+	if step > slice {
 		return step, step
 	}
 	if len(g.blockedPartitions) > 0 ||
@@ -308,7 +310,8 @@ const stepsBetweenMerges = 64
 // countStep counts a step. Once every stepsBetweenMerges steps, it also reports the progress, checks for
 // cancellation and shortens long backlogs.
 func (g *group) countStep() {
-	if g.stepCount++; g.stepCount%stepsBetweenMerges != 0 {
+	g.stepCount++
+	if g.stepCount%stepsBetweenMerges != 0 {
 		return
 	}
 	progress.Report(g.ctx, float64(g.now)/float64(g.timeline.runEnd))

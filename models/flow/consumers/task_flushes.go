@@ -37,7 +37,8 @@ func (st *Stage) scheduleTaskFlushes(g *group) {
 		}
 	}
 	usual := slices.Max(f.durations(new(degradation.Period), timespan.Span{To: sim.Time(f.interval())}))
-	if f.isAlwaysLong = usual >= minLongPoll; !f.isAlwaysLong {
+	f.isAlwaysLong = usual >= minLongPoll
+	if !f.isAlwaysLong {
 		f.amortized, g.processingCost.flushFraction = usual, usual.Seconds()/f.interval().Seconds()
 	}
 	g.scheduleAction(g.members[0].commitPhase, f.commit)

@@ -96,7 +96,8 @@ func (st *Stage) newRestoreCause(g *group) func() wait.Parts {
 		var previous *compaction.Log
 		var size, obsolete float64
 		for n := range st.Spec.Topics[topic].Partitions {
-			if l, now := st.Cleaners.CleanedLog(topic, n), g.now.Seconds(); l != previous { // Similar partitions share a log.
+			l, now := st.Cleaners.CleanedLog(topic, n), g.now.Seconds()
+			if l != previous { // Similar partitions share a log.
 				previous, size = l, l.Size(now)
 				obsolete = min(size, l.Bytes.Between(l.Checkpoint(now), now)) * (1 - l.Survival(l.Checkpoint(now), now, now))
 			}

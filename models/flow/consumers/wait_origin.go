@@ -70,7 +70,8 @@ func (st *Stage) completePath(path *wait.Path, g *group, state wait.State, perio
 	}
 	isResource := slices.Contains([]wait.Reason{wait.BrokerCPU, wait.BrokerDisk, wait.BrokerNetwork, wait.RemoteStorage}, reason)
 	if path.IsEmpty() && (isResource || slices.Contains([]wait.Reason{wait.Link, wait.Connection, wait.Replication}, reason)) {
-		if x := cmp.Or(st.degradedPeriodAt(cluster, period.Middle()), st.degradedPeriodAt(cluster, period.From)); x != nil {
+		x := cmp.Or(st.degradedPeriodAt(cluster, period.Middle()), st.degradedPeriodAt(cluster, period.From))
+		if x != nil {
 			*path = st.sampledPath(x, g, state)
 		}
 	}

@@ -28,7 +28,8 @@ func (st *Stage) attachWaits(g *group) {
 	}
 	first := make(queueHistory, len(g.partitions))
 	for p := range w.partitions {
-		if first[p].clock = &w.unassigned; g.partitions[p].ownerIndex != noOwner {
+		first[p].clock = &w.unassigned
+		if g.partitions[p].ownerIndex != noOwner {
 			first[p].clock = w.clockOf(g, g.partitions[p].ownerIndex)
 		}
 		w.partitions[p] = partitionWaits{clock: first[p].clock, history: first[p : p+1 : p+1]}
@@ -123,7 +124,8 @@ func (w *groupWaits) recordLag(g *group, before time.Duration, oldest waitingRec
 		w.previousOldest = oldest
 		return
 	}
-	if w.noteOldest(g, oldest); oldest.age >= before {
+	w.noteOldest(g, oldest)
+	if oldest.age >= before {
 		r = w.previousOldest
 	}
 	for point := range backlog.UniformPoints(before, oldest.age, float64(weight)) {

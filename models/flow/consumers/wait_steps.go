@@ -121,7 +121,8 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 		if mayPause && w.chargePause(g, i, isCutOff) {
 			continue
 		}
-		if now := g.paceOf(m, m.replayedFraction()); clock.current.To != g.now || now != clock.pace && !now.isNear(clock.pace) {
+		now := g.paceOf(m, m.replayedFraction())
+		if clock.current.To != g.now || now != clock.pace && !now.isNear(clock.pace) {
 			w.chargeWork(g, clock, m, now.replayedFraction)
 		}
 		clock.current.To = next
@@ -133,7 +134,8 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 
 // chargePause charges the step for a member that cannot process records, and reports whether that is the case.
 func (w *groupWaits) chargePause(g *group, i int32, isCutOff bool) bool {
-	if missed := g.missedPollTime(&g.members[i]); missed != 0 && missed <= w.step.To && !g.membership.Members[i].Paused {
+	missed := g.missedPollTime(&g.members[i])
+	if missed != 0 && missed <= w.step.To && !g.membership.Members[i].Paused {
 		w.rebalanceCause = wait.RebalanceAfterEviction
 	}
 	cause := w.pauseOf(g, i, isCutOff)
@@ -180,7 +182,8 @@ func (m *member) replayedFraction() (fraction float64) {
 
 func (g *group) paceOf(m *member, replayedFraction float64) pace {
 	p := pace{m.slowdownFactor, replayedFraction, m.diskSecondsPerRecord + m.throttleSecondsPerRecord}
-	if p.waitSeconds += g.processingCost.serviceWaitSecondsPerRecord; g.rules.Prefetches {
+	p.waitSeconds += g.processingCost.serviceWaitSecondsPerRecord
+	if g.rules.Prefetches {
 		p.waitSeconds += g.starvedSecondsPerRecord(m)
 	}
 	return p

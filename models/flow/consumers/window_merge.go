@@ -51,7 +51,8 @@ func (pm *partitionMerger) newest(x *groupPartition) *sim.Time {
 // beginStep lets the partitions that are forwarded without lag advance stream time until next.
 func (pm *partitionMerger) beginStep(g *group, next sim.Time) {
 	for p := 0; pm != nil && p < len(g.partitions); p++ {
-		if x := &g.partitions[p]; x.blockedSince == sim.Never && x.ownerIndex != noOwner && !g.members[x.ownerIndex].isLagging {
+		x := &g.partitions[p]
+		if x.blockedSince == sim.Never && x.ownerIndex != noOwner && !g.members[x.ownerIndex].isLagging {
 			*pm.newest(x) = next
 		}
 	}

@@ -89,7 +89,8 @@ func (st *Stage) simulateSlowDisk(
 	for now := max(0, span.From.Add(-diskWarmup)); now < span.To; {
 		next := nextDiskStep(now, span)
 		if i := slices.IndexFunc(unthrottled, func(x Period) bool { return x.From <= now && now < x.To }); i != period {
-			if period, appended = i, 1; i >= 0 {
+			period, appended = i, 1
+			if i >= 0 {
 				appended = st.appendedFraction(&unthrottled[i], sharers)
 			}
 		}

@@ -55,10 +55,12 @@ func (st *Stage) sampleDegradedPeriods(
 			shrinkAt = x.From.Add(limit + limit/4)
 		}
 		after := x
-		if x.To = min(x.To, shrinkAt); x.From < x.To {
+		x.To = min(x.To, shrinkAt)
+		if x.From < x.To {
 			periods = append(periods, x)
 		}
-		if after.From = max(after.From, shrinkAt); after.From < after.To {
+		after.From = max(after.From, shrinkAt)
+		if after.From < after.To {
 			after.Request.AfterISRShrink = true
 			if err := st.sampleDegradedPeriod(&after, draw); err != nil {
 				return nil, err
@@ -158,7 +160,8 @@ func (st *Stage) sampleDegradedPeriod(x *Period, draw int) (err error) {
 	if x.AtPeakLoad, err = st.Sampler.Degradation(st.Ctx, &peak, draw); err != nil {
 		return err
 	}
-	if x.AtMeanLoad = x.AtPeakLoad; isMeanMuchLower {
+	x.AtMeanLoad = x.AtPeakLoad
+	if isMeanMuchLower {
 		x.AtMeanLoad, err = st.Sampler.Degradation(st.Ctx, &mean, draw)
 	}
 	return err

@@ -122,7 +122,8 @@ func (st *Stage) addDegradedController(n *degradedNodes, t *scenario.Target, ran
 		n.others = append(n.others, scenario.Target{Kind: t.Kind, Node: id})
 		return
 	}
-	if voters := c.VoterBrokerIndexes(); t.Kind == scenario.TargetActiveController {
+	voters := c.VoterBrokerIndexes()
+	if t.Kind == scenario.TargetActiveController {
 		id = voters[random.IntN(len(voters))] + 1
 		st.Choices.AddTarget(st.Spec.Faults, t, id)
 	}
@@ -147,7 +148,8 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 	}
 	instances, named := w.Instances, namedInstances(faults, client, w.Instances)
 	for _, number := range append(named, 0) {
-		if w.Instances = 1; number == 0 {
+		w.Instances = 1
+		if number == 0 {
 			w.Instances = instances - len(named)
 		}
 		if w.Instances == 0 {
@@ -171,7 +173,8 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 func namedInstances(faults []degradingFault, client scenario.Target, instances int) (numbers []int) {
 	for i := range faults {
 		for _, t := range slices.Concat(faults[i].sides[0].others, faults[i].sides[1].others) {
-			if client.Node = t.Node; t == client && t.Node > 0 && t.Node <= instances {
+			client.Node = t.Node
+			if t == client && t.Node > 0 && t.Node <= instances {
 				numbers = append(numbers, t.Node)
 			}
 		}

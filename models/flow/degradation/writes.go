@@ -46,7 +46,8 @@ func (st *Stage) applyDegradedWrites(x *Period) {
 		}
 		offsetByStream[i] += x.StreamSharesByWriter[w]
 	}
-	if measured := st.MeasuredPartOf(x.Span); measured.From < measured.To && (x.saturation == nil || !x.saturation.IsComplete) {
+	measured := st.MeasuredPartOf(x.Span)
+	if measured.From < measured.To && (x.saturation == nil || !x.saturation.IsComplete) {
 		for k, topic := range x.Request.Topics {
 			sample := &x.AtPeakLoad.Topics[k]
 			st.Effects.RaiseRecurringStall(topic.TopicIndex, sample.LongestWriteStall, sample.StallWait, measured)

@@ -50,7 +50,8 @@ func (st *Stage) TieredCounts() *tally.TieredStorage {
 				if i := faults.ActiveFaultIndex(st.Faults.BrokerFaults(), b, end); i >= 0 {
 					upUntil, hasLog = st.Faults.BrokerFaults()[i].At, !st.Faults.BrokerFaults()[i].LosesLogs()
 				}
-				if ledUntil = max(ledUntil, upUntil); hasLog && upUntil < end && st.fullDiskLogs[b] != nil {
+				ledUntil = max(ledUntil, upUntil)
+				if hasLog && upUntil < end && st.fullDiskLogs[b] != nil {
 					c.LocalBytes += st.fullDiskLogs[b][p]
 				} else if hasLog {
 					s := snapshotAt(upUntil)

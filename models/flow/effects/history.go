@@ -53,7 +53,8 @@ func (h History) Total() float64 { return way.Counts(h).Total() }
 func (h History) ScaledTo(records float64) (scaled History) {
 	total := h.Total()
 	for _, x := range h {
-		if x.Records = float64(records * (x.Records / total)); x.Records > 0 {
+		x.Records = float64(records * (x.Records / total))
+		if x.Records > 0 {
 			scaled = append(scaled, x)
 		}
 	}

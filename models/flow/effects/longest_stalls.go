@@ -20,7 +20,8 @@ func (log *Log) RaiseLongestStall(s *recordstream.Stream, stall timespan.Span, c
 		return
 	}
 	// The margin keeps the rounding errors of parts from making an equal stall look longer.
-	if r := &log.stallWaitsByTopic[s.TopicIndex]; r.Wants(stall.To.Sub(0), (stall.Length() - time.Microsecond).Seconds()) {
+	r := &log.stallWaitsByTopic[s.TopicIndex]
+	if r.Wants(stall.To.Sub(0), (stall.Length() - time.Microsecond).Seconds()) {
 		r.ExtendTo(log.Spec.Duration)
 		r.Observe(new(cause.Explain(stall, log.WriterOf(s))))
 		r.Chart(stall.From.Sub(0), stall.To.Sub(0), func(at time.Duration) wait.Parts {
@@ -50,7 +51,8 @@ func (log *Log) RaiseRecurringStall(topic int, length time.Duration, o wait.Obse
 func (log *Log) raise(topic int, stall time.Duration) bool {
 	longest := &log.topicResults[topic].LongestProduceStall
 	isExplained := log.MeasuresWaits && (stall > *longest || stall >= wait.MinChartedStall)
-	if *longest = max(*longest, stall); isExplained && log.stallWaitsByTopic == nil {
+	*longest = max(*longest, stall)
+	if isExplained && log.stallWaitsByTopic == nil {
 		log.stallWaitsByTopic = make([]wait.Recorder, len(log.topicResults))
 	}
 	return isExplained
@@ -64,7 +66,8 @@ func (log *Log) StallWaits() (all []wait.Wait) {
 	for t, label := range tally.TopicLabels(log.Spec) {
 		r := &log.stallWaitsByTopic[t]
 		r.ExtendTo(log.Spec.Duration)
-		if w, found := r.Explain(metricname.ProduceStall+label, wait.Max, log.topicResults[t].LongestProduceStall.Seconds()); found {
+		w, found := r.Explain(metricname.ProduceStall+label, wait.Max, log.topicResults[t].LongestProduceStall.Seconds())
+		if found {
 			all = append(all, w)
 		}
 	}

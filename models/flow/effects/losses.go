@@ -43,7 +43,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 		writes := share * s.RateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
-			if lossFraction = writes / unsafeRate; safe[k] {
+			lossFraction = writes / unsafeRate
+			if safe[k] {
 				lossFraction = 0
 			}
 		}
@@ -62,7 +63,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 			Duplicated:               float64(part * o.Duplicated),
 		}
 		if retryingRate > 0 && retryingRate < sum {
-			if own.Duplicated = o.Duplicated * writes / retryingRate; !mayWriteTwice(s) {
+			own.Duplicated = o.Duplicated * writes / retryingRate
+			if !mayWriteTwice(s) {
 				own.Duplicated = 0
 			}
 		}

@@ -97,7 +97,8 @@ func (st *Stage) VoterOutages(clusterIndex int, all []BrokerFault) []quorum.Outa
 	})
 	for i := range all {
 		// A fault has no brokers left once an operator has replaced them.
-		if b := &all[i]; b.Partition == nil && len(b.Brokers) > 0 && st.Cluster.ClusterOf(b.Brokers[0]) == clusterIndex {
+		b := &all[i]
+		if b.Partition == nil && len(b.Brokers) > 0 && st.Cluster.ClusterOf(b.Brokers[0]) == clusterIndex {
 			for _, id := range colocatedControllers(&st.Cluster, st.Spec, b) {
 				outages = append(outages, quorum.Outage{
 					Span: timespan.Span{From: b.At, To: b.RestartAt()}, ClusterIndex: clusterIndex,
@@ -142,7 +143,8 @@ func (st *Stage) SimulateQuorums() {
 	for c := range st.Spec.Clusters {
 		st.quorumByCluster = append(st.quorumByCluster, st.SimulateQuorum(c, st.brokerFaults))
 	}
-	if st.hasQuorumFault = classify.NeedsQuorumHistory(st.Spec) || st.losesRackWithoutLiveBrokers(); st.hasQuorumFault {
+	st.hasQuorumFault = classify.NeedsQuorumHistory(st.Spec) || st.losesRackWithoutLiveBrokers()
+	if st.hasQuorumFault {
 		st.Warn(st.quorumLossWarnings()...)
 	}
 	for _, p := range st.networkPartitions {
@@ -240,12 +242,14 @@ func (st *Stage) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 		var down []int
 		next := sim.Never
 		for i := range st.brokerFaults {
-			if b := &st.brokerFaults[i]; st.Cluster.ClusterOf(b.Brokers[0]) == cluster && b.At <= at && at < b.RestartAt() {
+			b := &st.brokerFaults[i]
+			if st.Cluster.ClusterOf(b.Brokers[0]) == cluster && b.At <= at && at < b.RestartAt() {
 				down = slices.Concat(down, b.FailedControllerIDs, colocatedControllers(&st.Cluster, st.Spec, b))
 				next = min(next, b.RestartAt())
 			}
 		}
-		if slices.Sort(down); 2*len(slices.Compact(down)) < st.Spec.Clusters[cluster].VoterCount() {
+		slices.Sort(down)
+		if 2*len(slices.Compact(down)) < st.Spec.Clusters[cluster].VoterCount() {
 			break
 		}
 		at = next

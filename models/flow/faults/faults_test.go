@@ -65,7 +65,8 @@ func TestBrokerIsInSyncAfterItsSlowestPartition(t *testing.T) {
 	if got := b.OutOfSyncTime(); got != 430*time.Second {
 		t.Errorf("the broker is out of sync for %v, want 7m10s", got)
 	}
-	if b.SetCatchUpTimes(times, false); b.InSyncAt() != sim.Never {
+	b.SetCatchUpTimes(times, false)
+	if b.InSyncAt() != sim.Never {
 		t.Errorf("the broker is in sync at %v although its catch-up is not complete", b.InSyncAt())
 	}
 }
@@ -120,7 +121,8 @@ func TestActiveControllerFailsRepeatedly(t *testing.T) {
 	if len(st.ControllerOutages()) != 2 || len(st.Warnings()) != 2 {
 		t.Fatalf("outages %+v with warnings %q, want two of each", st.ControllerOutages(), st.Warnings())
 	}
-	if at := st.QuorumOf(0).NextActiveTime(sim.Time(20 * time.Minute)).Sub(0); at < 40*time.Minute || at > 41*time.Minute {
+	at := st.QuorumOf(0).NextActiveTime(sim.Time(20 * time.Minute)).Sub(0)
+	if at < 40*time.Minute || at > 41*time.Minute {
 		t.Errorf("a controller is active again at %v, want just after 40 min", at)
 	}
 }

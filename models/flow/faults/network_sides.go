@@ -30,7 +30,8 @@ func (st *Stage) appendNetworkPartition(all []BrokerFault, f *scenario.Fault, ra
 		p.CatchUp = p.FaultOf(slices.DeleteFunc(st.Cluster.BrokersOf(clusterIndex), func(b kafka.BrokerID) bool {
 			return p.BrokerSides[b] == 0
 		}))
-		if p.FencedBrokers, p.FencedAt = st.findFencedBrokers(p, all); len(p.FencedBrokers) > 0 {
+		p.FencedBrokers, p.FencedAt = st.findFencedBrokers(p, all)
+		if len(p.FencedBrokers) > 0 {
 			all = append(all, p.FaultOf(p.FencedBrokers))
 		}
 	}
@@ -130,7 +131,8 @@ func (p *NetworkPartition) addClients(spec *scenario.Spec, t *scenario.Target, s
 // MirrorMaker does. A producer that leaves its region when it fails over never uses the link.
 func (p *NetworkPartition) addClientsInRegion(spec *scenario.Spec, region int, side SideSet) {
 	for i := range spec.Producers {
-		if l := spec.Producers[i].Location; l != nil && l.Cluster == region && !zones.MovesWithFailover(spec, &spec.Producers[i]) {
+		l := spec.Producers[i].Location
+		if l != nil && l.Cluster == region && !zones.MovesWithFailover(spec, &spec.Producers[i]) {
 			p.addClients(spec, &scenario.Target{Kind: scenario.TargetProducer, Producer: i}, side)
 		}
 	}
@@ -205,7 +207,8 @@ func (st *Stage) isCutOffFromController(p *NetworkPartition, b kafka.BrokerID, v
 // can take over, and all keep serving with their last metadata.
 func (st *Stage) findFencedBrokers(p *NetworkPartition, all []BrokerFault) (fenced []kafka.BrokerID, at sim.Time) {
 	history, cluster := st.SimulateQuorum(p.ClusterIndex, all), &st.Spec.Clusters[p.ClusterIndex]
-	if at = history.NextActiveTime(p.From.Add(cluster.Config.SessionTimeout)); at >= p.To {
+	at = history.NextActiveTime(p.From.Add(cluster.Config.SessionTimeout))
+	if at >= p.To {
 		return nil, at
 	}
 	active := history.PeriodAt(at).Voter

@@ -66,7 +66,8 @@ func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 		if restartAt > c.From {
 			continue
 		}
-		if running++; f.Target.Node == 0 || f.Target.Node == n+1 {
+		running++
+		if f.Target.Node == 0 || f.Target.Node == n+1 {
 			c.Instances, restartTimes[producer][n] = append(c.Instances, n), c.To
 		}
 	}

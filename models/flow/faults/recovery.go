@@ -21,7 +21,8 @@ func interruptRecovery(earlier []BrokerFault, b *BrokerFault) (interrupted bool)
 	}
 	for i := range earlier {
 		if e := &earlier[i]; e.RestartAt() <= b.At && b.At < e.LogRecoveryEnd() && b.AffectsAnyBroker(e.Brokers) {
-			if interrupted = true; slices.Equal(e.Brokers, b.Brokers) {
+			interrupted = true
+			if slices.Equal(e.Brokers, b.Brokers) {
 				e.logRecoveryTime, b.timeSinceLastAppend = b.At.Sub(e.RestartAt()), e.timeSinceLastAppend+b.At.Sub(e.At)
 			}
 		}

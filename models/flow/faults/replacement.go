@@ -36,7 +36,8 @@ func appendBrokerReplacement(spec *scenario.Spec, all []BrokerFault, f *scenario
 	if i := ActiveFaultIndex(all, broker, at); i >= 0 {
 		old := all[i]
 		b.At, b.Kind, b.Downtime, b.FailedControllerIDs = old.At, old.Kind, b.Downtime+at.Sub(old.At), old.FailedControllerIDs
-		if all[i].RemoveBroker(broker); len(all[i].Brokers) == 0 {
+		all[i].RemoveBroker(broker)
+		if len(all[i].Brokers) == 0 {
 			all = slices.Delete(all, i, i+1)
 		}
 	}

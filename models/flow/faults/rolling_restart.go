@@ -86,7 +86,8 @@ func (st *Stage) appendRestartsUntil(all []BrokerFault, until sim.Time) []Broker
 				at = st.registrationTime(all, previous, nextRunningTime(&st.Cluster, all, previous, at.Add(-pause))).Add(pause)
 			}
 			next := steps[0].Brokers[0]
-			if at = st.handoverTime(all, next, nextRunningTime(&st.Cluster, all, next, at)); at > until || at == sim.Never {
+			at = st.handoverTime(all, next, nextRunningTime(&st.Cluster, all, next, at))
+			if at > until || at == sim.Never {
 				break
 			}
 			delay := at.Sub(steps[0].At)

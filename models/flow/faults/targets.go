@@ -96,7 +96,8 @@ func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.S
 		st.pendingRestarts = append(st.pendingRestarts, st.appendRollingRestart(nil, f, brokers))
 		return all, ""
 	}
-	if brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return IsDown(all, b, at) }); len(brokers) == 0 {
+	brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return IsDown(all, b, at) })
+	if len(brokers) == 0 {
 		return all, skipReason
 	}
 	return st.appendFaultWithLogRecovery(all, BrokerFault{

@@ -73,7 +73,8 @@ func OversizedRecordOutages(run *setup.Run, group int) (outages []effects.ReadOu
 func oversizedRecordFraction(run *setup.Run, w *scenario.Producer, s *recordstream.Stream) float64 {
 	_, fraction := producers.OversizedFractions(w, run.Spec.Producers[s.ProducerIndex].RecordSize, &run.Spec.Topics[s.TopicIndex])
 	// Leave out the records that never reach the source topic.
-	if upstream := run.Streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(run.Spec.Duration)); fraction > upstream {
+	upstream := run.Streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(run.Spec.Duration))
+	if fraction > upstream {
 		return (fraction - upstream) / (1 - upstream)
 	}
 	return 0

@@ -28,7 +28,8 @@ func AddPublishedRecords(p *setup.Scenario) {
 		if HaveEqualTotals(rates, x.ProcessedRateByGroup) {
 			return
 		}
-		if x.HasLoop = x.ChainLength == callers; x.HasLoop {
+		x.HasLoop = x.ChainLength == callers
+		if x.HasLoop {
 			return
 		}
 		x.ProcessedRateByGroup = rates

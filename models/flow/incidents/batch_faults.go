@@ -44,7 +44,8 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 		same := x.firstFaultOnSameBrokers(i)
 		for k := 0; same != i && k < len(latest[same]); k++ {
 			before := &faults[latest[same][k]]
-			if again := x.batchModelFault(i, x.brokerFaults[i].Kind, before.Target, first, end); !mergeFaults(before, &again) {
+			again := x.batchModelFault(i, x.brokerFaults[i].Kind, before.Target, first, end)
+			if !mergeFaults(before, &again) {
 				latest[same][k], faults = len(faults), append(faults, again)
 			}
 		}

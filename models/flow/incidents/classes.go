@@ -122,7 +122,8 @@ func (x *incident) placementClassOf(faultNumbers, first []int) impact.PlacementC
 func (st *Stage) affectedPlacementClasses(classes []partitionClass) (affected []impact.PlacementClass, ledFraction float64) {
 	for i := range classes {
 		c := &classes[i]
-		if affected = append(affected, c.placement); c.placement[0] != 0 {
+		affected = append(affected, c.placement)
+		if c.placement[0] != 0 {
 			ledFraction += float64(len(c.partitions)) / float64(st.Spec.Topics[c.topicIndex].Partitions)
 		}
 	}
@@ -157,7 +158,8 @@ func (st *Stage) markSafeStreams(x *incident, class *partitionClass) {
 func (x *incident) destroysData(kind scenario.FaultKind) bool {
 	destroys, isKnown := x.destroysDataByKind[kind]
 	if !isKnown {
-		if destroys = kind.Traits().DestroysData; x.destroysDataByKind == nil {
+		destroys = kind.Traits().DestroysData
+		if x.destroysDataByKind == nil {
 			x.destroysDataByKind = map[scenario.FaultKind]bool{}
 		}
 		x.destroysDataByKind[kind] = destroys

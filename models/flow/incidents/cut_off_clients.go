@@ -29,7 +29,8 @@ func (st *Stage) placeClientsOfTopic(x *incident, topic int) {
 			if k > 0 {
 				sides &= c.producerSides[i]
 			}
-			if c.producerSides[i] = sides; share < 1 {
+			c.producerSides[i] = sides
+			if share < 1 {
 				c.producerSides[i] = 0
 			}
 		}
@@ -86,7 +87,8 @@ func (st *Stage) resample(x *incident, t *topicSample) ([]impact.Outcome, error)
 	request := t.request
 	first := int32(st.Cluster.FirstPartition(request.TopicIndex))
 	end := first + int32(st.Spec.Topics[request.TopicIndex].Partitions)
-	if request.Faults, _ = x.batchModelFaults(t.replicaCounts, first, end); len(request.Faults) == 0 {
+	request.Faults, _ = x.batchModelFaults(t.replicaCounts, first, end)
+	if len(request.Faults) == 0 {
 		return nil, nil
 	}
 	if st.firstIncident == nil {
@@ -102,7 +104,8 @@ func (st *Stage) cutOffStream(x *incident, t *topicSample, stream int, shared []
 	s, c, cutShare := &st.Streams[stream], x.context, 0.0
 	for i, p := range c.partitions {
 		sides, share := p.SidesOfStream(s)
-		if c.producerSides[i] = sides; sides != shared[i] {
+		c.producerSides[i] = sides
+		if sides != shared[i] {
 			cutShare = max(cutShare, share)
 		}
 	}
@@ -146,7 +149,8 @@ func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cu
 				})
 			}
 		}
-		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.Config.Acks == scenario.AcksLeader {
+		rate := float64(t.request.RatePerPartition)
+		if rate > 0 && t.outcomes != nil && s.Config.Acks == scenario.AcksLeader {
 			partitions := fraction * s.RateAt(at) / rate // the stream's records, in units of one partition's traffic
 			st.Effects.AddLosses(s, effects.RecordLosses{
 				LostAcked: float64(partitions * max(0, o.LostAckedRecords-t.outcomes[i].LostAckedRecords)),

@@ -24,7 +24,8 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
-		if topic, number := st.Cluster.TopicOf(p); st.recordExpiryCutoff(topic, number, stall) <= stall.From && !st.relaysAgainDuring(topic, stall) {
+		topic, number := st.Cluster.TopicOf(p)
+		if st.recordExpiryCutoff(topic, number, stall) <= stall.From && !st.relaysAgainDuring(topic, stall) {
 			continue
 		}
 		records := o.DuplicatedRecords

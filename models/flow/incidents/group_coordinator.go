@@ -94,7 +94,8 @@ func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 		}
 		states := st.Faults.BrokerStatesAt(b.At)
 		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == faults.BrokerInSync }))
-		if elect(b.At, replicas[next]); next > 0 {
+		elect(b.At, replicas[next])
+		if next > 0 {
 			restoredAt = min(st.PreferredElectionTime(replicas[0], b.At), st.CatchUp.OperatorElectionTime(replicas[0], b.At))
 		}
 	}

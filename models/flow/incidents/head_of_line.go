@@ -49,7 +49,8 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 			}
 			leader := leaders[b]
 			_, number := st.Cluster.TopicOf(p)
-			if leader.partitions = append(leader.partitions, number); wait.To > leader.stall.To {
+			leader.partitions = append(leader.partitions, number)
+			if wait.To > leader.stall.To {
 				leader.stall, leader.backlog, leader.cause = wait, outcomes[i].Backlog.WithoutDelays(), classes[i].stallCause
 			}
 		}
@@ -67,7 +68,8 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*bl
 		}
 		for n := range s.PartitionCount() {
 			p := int32(st.Cluster.FirstPartition(topic) + n)
-			if leader := leaders[st.Cluster.LeaderAt(p, at)-1]; leader != nil && leader.stall.To > leader.stall.From && !affected[p] {
+			leader := leaders[st.Cluster.LeaderAt(p, at)-1]
+			if leader != nil && leader.stall.To > leader.stall.From && !affected[p] {
 				wait, share := leader.stall, 0.0
 				for _, number := range leader.partitions {
 					share += s.RecordFractionOfPartition(number)

@@ -61,7 +61,8 @@ func (x *incident) isStaggered() bool {
 func (x *incident) overlaps(b *faults.BrokerFault, c *topology.Topology) bool {
 	for i := range x.brokerFaults {
 		earlier := &x.brokerFaults[i]
-		if ends := max(earlier.InSyncAt(), earlier.CanRejoinAt); ends != sim.Never && b.At >= ends.Add(faults.MinRejoinTime) {
+		ends := max(earlier.InSyncAt(), earlier.CanRejoinAt)
+		if ends != sim.Never && b.At >= ends.Add(faults.MinRejoinTime) {
 			continue
 		}
 		if catchup.IsSeparatedByOperator(c, earlier, b) {
@@ -184,7 +185,8 @@ func (x *incident) splitIntoInterchangeableBrokers() {
 	for i := range x.brokerFaults {
 		f := &x.brokerFaults[i]
 		for _, b := range f.Brokers {
-			if keys[b] += fmt.Sprint(" ", i); f.Partition != nil {
+			keys[b] += fmt.Sprint(" ", i)
+			if f.Partition != nil {
 				keys[b] += fmt.Sprint(":", f.Partition.BrokerSides[b])
 			}
 		}

@@ -128,7 +128,8 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 			}
 		}
 		waiting := gap // without the records of addFailedSends
-		if failed, _ := st.failurePeriod(s, recovery.incidentStart, recovery.outcome); failed.To > failed.From && failed.Overlaps(gap) {
+		failed, _ := st.failurePeriod(s, recovery.incidentStart, recovery.outcome)
+		if failed.To > failed.From && failed.Overlaps(gap) {
 			waiting.From = min(gap.To, failed.To)
 			until = max(until, waiting.From)
 		}
@@ -141,7 +142,8 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 			continue
 		}
 		if s.ForwardingGroupIndex != setup.NoIndex {
-			if held := st.Faults.WaitOfForwardedRecords(s, number, s.RecordFractionOfPartition(number), gap); held.Length() < waited.Length() {
+			held := st.Faults.WaitOfForwardedRecords(s, number, s.RecordFractionOfPartition(number), gap)
+			if held.Length() < waited.Length() {
 				waited = held
 			}
 		}

@@ -47,7 +47,8 @@ func (st *Stage) addIncidentReplicaStalls(x *incident, class *partitionClass, re
 					return faultNumberByBroker[b] == fault
 				})
 			}
-			if stall.Source = stall.Replicas[i]; fault > 0 || o.HasIsolatedLeader(class.placement) {
+			stall.Source = stall.Replicas[i]
+			if fault > 0 || o.HasIsolatedLeader(class.placement) {
 				st.addSampledReplicaStalls(p, at, stall, o.ConsumerGroupOutcomes, position)
 			}
 		}

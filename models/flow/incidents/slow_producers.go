@@ -142,7 +142,8 @@ func (st *Stage) timeoutSlack(
 // leaderMachineLostUntil returns when the machine of a partition's leader returns, if a stall begins with its
 // loss. Otherwise it returns 0.
 func (st *Stage) leaderMachineLostUntil(p int32, stalledAt sim.Time) sim.Time {
-	if b := st.leaderFaultAt(p, stalledAt); b != nil && (b.Kind == scenario.MachineLoss || b.Kind == scenario.RackLoss) {
+	b := st.leaderFaultAt(p, stalledAt)
+	if b != nil && (b.Kind == scenario.MachineLoss || b.Kind == scenario.RackLoss) {
 		return b.RestartAt()
 	}
 	return 0
@@ -186,7 +187,8 @@ func (st *Stage) StartAtFirstRecord(x *effects.ReadOutage, topic, partition int,
 	delay := min(first.Sub(x.From), slack)
 	for i := range x.MemberResumeTimes {
 		resume := &x.MemberResumeTimes[i]
-		if resume.At = resume.At.Add(delay); resume.LagVisibleAt > 0 {
+		resume.At = resume.At.Add(delay)
+		if resume.LagVisibleAt > 0 {
 			resume.LagVisibleAt = resume.LagVisibleAt.Add(delay)
 		}
 	}

@@ -95,7 +95,8 @@ func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 		Kind: scenario.RackLoss, Downtime: time.Minute, Brokers: []kafka.BrokerID{1, 4}, ScenarioFault: new(scenario.Fault),
 	}}}
 	_, replicas := x.classifyPartitions(&flowtest.NewRun(spec).Cluster)
-	if sampled, brokers := x.batchModelFaults(replicas, 0, 0); replicas[0] != 1 || brokers != 2 || len(sampled) != 2 {
+	sampled, brokers := x.batchModelFaults(replicas, 0, 0)
+	if replicas[0] != 1 || brokers != 2 || len(sampled) != 2 {
 		t.Errorf("%d replicas per partition fail with %d brokers in %d faults; want 1, 2 and 2", replicas[0], brokers, len(sampled))
 	}
 }

@@ -316,7 +316,8 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 		}
 		partition := 0
 		for left := random.Float64() * total; partition < len(choices)-1; partition++ {
-			if left -= q.weight(choices[partition], longest); left < 0 {
+			left -= q.weight(choices[partition], longest)
+			if left < 0 {
 				break
 			}
 		}

@@ -32,7 +32,8 @@ func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
 	var boundaries []sim.Time
 	for _, g := range st.Consumers.Outcomes() {
 		for _, l := range g.DiskReads() {
-			if warm := sim.Time(st.Spec.Warmup); g.Spec.Cluster == cluster {
+			warm := sim.Time(st.Spec.Warmup)
+			if g.Spec.Cluster == cluster {
 				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.From), max(warm, l.To))
 				readers = append(readers, g.Spec.Name)
 			}

@@ -85,7 +85,8 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 		latency := all[i].ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
 		st.produceLatencies[producer].MergeScaled(latency, 1, n)
 		st.produceWaits[producer].AddSampled(all[i].LatencyWaitsByProducer[st.ProducerIndexInTopic(producer)], n, all[i].period(), nil)
-		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
+		records += n
+		if n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
 			latency.Max() > int64(impact.MaxMeasurableProduceLatency) && !slices.Contains(st.producersBehindCatchUp, producer) {
 			st.producersBehindCatchUp = append(st.producersBehindCatchUp, producer)
 		}

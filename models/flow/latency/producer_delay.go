@@ -61,7 +61,8 @@ func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds f
 	var ages stats.Sketch
 	var fast, slow time.Duration
 	for _, x := range delay.Samples {
-		if length := x.To.Sub(x.From); x.HasSlowFetches || x.Repeated > 0 {
+		length := x.To.Sub(x.From)
+		if x.HasSlowFetches || x.Repeated > 0 {
 			slow += length
 			ages.Add(int64(x.Longest), uint64(length))
 		} else {

@@ -140,7 +140,8 @@ func (st *Stage) addSlowdown(to *stats.Sketch, waits *breakdown.Distribution, x 
 	for i := range usual {
 		o := st.observation(x.sampledSource, new(x.waitOf(time.Duration(usual[i]).Seconds(), time.Duration(added[i]).Seconds())))
 		o.Weight = weight / float64(len(usual))
-		if waits.Add(&o); o.Parts.Total() > longest.Total() {
+		waits.Add(&o)
+		if o.Parts.Total() > longest.Total() {
 			longest = o.Parts
 		}
 	}
@@ -161,7 +162,8 @@ func (x *slowdown) waitOf(usual, added float64) wait.Observation {
 	if increase == nil { // The group's own queue is longer than any wait in the sample.
 		increase = slow.Parts
 	}
-	if o.Parts.AddInProportion(increase, added); added > 0 {
+	o.Parts.AddInProportion(increase, added)
+	if added > 0 {
 		o.Origin = slow.Origin
 	}
 	return o

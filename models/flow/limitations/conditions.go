@@ -125,7 +125,8 @@ func mayExpireWithoutQuorum(spec *scenario.Spec) bool {
 		if !stopsController || !slices.ContainsFunc(spec.Producers, expires) {
 			continue
 		}
-		if outages++; outages > 1 || canLoseQuorum(spec, f) {
+		outages++
+		if outages > 1 || canLoseQuorum(spec, f) {
 			return true
 		}
 	}

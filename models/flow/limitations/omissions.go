@@ -69,7 +69,8 @@ func exemptGroupsWithoutDuplicates(spec *scenario.Spec, all []result.Omission) (
 		}
 		if i := slices.Index(o.Metrics, metricname.RecordsDuplicatedConsumed); i >= 0 && len(exempt) > 0 {
 			own := o
-			if own.Metrics = o.Metrics[i : i+1]; len(o.OnlyFor) == 0 {
+			own.Metrics = o.Metrics[i : i+1]
+			if len(o.OnlyFor) == 0 {
 				own.OnlyFor = labels
 			}
 			own.OnlyFor = slices.DeleteFunc(slices.Clone(own.OnlyFor), func(label string) bool { return slices.Contains(exempt, label) })
@@ -88,7 +89,8 @@ func exemptGroupsWithoutDuplicates(spec *scenario.Spec, all []result.Omission) (
 // labelsOfDuplicates returns the labels of all groups and topics, and those of the two kinds of exempt groups.
 func labelsOfDuplicates(spec *scenario.Spec) (labels, alwaysExempt, exemptAtZero []string) {
 	for i := range spec.Groups {
-		if labels = append(labels, metricname.OfGroup(spec.Groups[i].Name)); spec.Groups[i].IgnoresRereads() {
+		labels = append(labels, metricname.OfGroup(spec.Groups[i].Name))
+		if spec.Groups[i].IgnoresRereads() {
 			alwaysExempt = append(alwaysExempt, labels[i])
 		}
 		if spec.Groups[i].IgnoresRereads() || stopsBeforeAnyFault(spec, i) {

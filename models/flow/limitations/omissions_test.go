@@ -88,7 +88,8 @@ faults: [{at: 1 min, %s}]`
 			t.Fatal(problems)
 		}
 		got, all := "computed", Omissions(spec, false)
-		if i := slices.IndexFunc(all, func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) }); i >= 0 {
+		i := slices.IndexFunc(all, func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) })
+		if i >= 0 {
 			got = map[bool]string{false: "omitted", true: "omitted if 0"}[all[i].AppliesOnlyToZero]
 		}
 		if got != c.want {

@@ -89,7 +89,8 @@ func (g *Graph) resolvePass(p *pass) {
 		overlap := min(distinct, r.Processed) // Each route carries all records, so the shorter one only repeats the longer one.
 		extra.Add(way.Count{Way: way.SeveralRoutes, Where: spec.Name, Records: overlap})
 		p.overlap, distinct = p.overlap+overlap, max(distinct, r.Processed)
-		if extra.Add(aborted...); spec.IgnoresUpstreamDuplicates() {
+		extra.Add(aborted...)
+		if spec.IgnoresUpstreamDuplicates() {
 			p.dropped += extra.Total() + resent.Total()
 			continue
 		}
@@ -104,7 +105,8 @@ func (g *Graph) resolvePass(p *pass) {
 		p.dropped += p.rereads.Total()
 		return
 	}
-	if p.extra.Add(p.rereads...); spec.Forward != nil {
+	p.extra.Add(p.rereads...)
+	if spec.Forward != nil {
 		g.countForwardedCopies(p)
 	}
 }
@@ -171,7 +173,8 @@ func (g *Graph) resolveLog(log *topicLog) {
 		g.resolvePass(p)
 		log.extra.Add(p.forwardedPartOf(p.extra)...)
 		log.aborted.Add(p.forwardedPartOf(p.aborted)...)
-		if log.recreated += g.recreatedBy(p); g.IsContinuation(w.stream) {
+		log.recreated += g.recreatedBy(p)
+		if g.IsContinuation(w.stream) {
 			continue
 		}
 		records := totalRecords(w.stream)

@@ -118,7 +118,8 @@ func New(in Input) *Graph {
 		origin := g.OriginalStreamOf(s)
 		log, by := logs[nodeKey{origin, s.TopicIndex}], passes[nodeKey{origin, s.ForwardingGroupIndex}]
 		w := write{stream: s, by: by, isFirstOfGroup: by != nil && !slices.Contains(by.outputs, log)}
-		if log.writes = append(log.writes, w); w.isFirstOfGroup {
+		log.writes = append(log.writes, w)
+		if w.isFirstOfGroup {
 			by.outputs = append(by.outputs, log)
 		}
 	}
@@ -143,7 +144,8 @@ func (g *Graph) addPasses(group consumers.Outcome, logs map[nodeKey]*topicLog, p
 		if passes[key] == nil {
 			passes[key] = &pass{group: group, origin: key.origin, extraByResend: make([]float64, len(g.Effects.Resends()))}
 			g.passesByGroup[group.Index] = append(g.passesByGroup[group.Index], passes[key])
-			if first := passes[nodeKey{key.origin, g.StandbyGroups.DeclaredIndex(group.Index)}]; first != nil && first != passes[key] {
+			first := passes[nodeKey{key.origin, g.StandbyGroups.DeclaredIndex(group.Index)}]
+			if first != nil && first != passes[key] {
 				first.successor, passes[key].predecessor = passes[key], first
 			}
 		}

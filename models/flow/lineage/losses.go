@@ -42,7 +42,8 @@ func (c *pathCounter) lostUpTo(p *pass) losses {
 	c.lossesByPass[p] = nil // A failover can lead records back to a group that has forwarded them.
 	var lost losses
 	for i := range p.reads {
-		if onRoute := c.lostBefore(p, &p.reads[i]); i == 0 || c.IsContinuation(p.reads[i].Stream) {
+		onRoute := c.lostBefore(p, &p.reads[i])
+		if i == 0 || c.IsContinuation(p.reads[i].Stream) {
 			lost.include(onRoute)
 		} else {
 			lost.keepCommon(onRoute)

@@ -122,7 +122,8 @@ func (c *pathCounter) addCopiesUpTo(p *pass, sum *stepSums) {
 			if w.by == nil {
 				continue
 			}
-			if c.addCopiesUpTo(w.by, sum); !p.group.Spec.Config.ReadCommitted && sum.claim(&w.by.aborted) {
+			c.addCopiesUpTo(w.by, sum)
+			if !p.group.Spec.Config.ReadCommitted && sum.claim(&w.by.aborted) {
 				sum.add(w.by.step(), result.StepCounts{Duplicated: w.by.forwardedPartOf(w.by.aborted).Total()})
 			}
 		}

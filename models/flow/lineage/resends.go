@@ -18,7 +18,8 @@ func (g *Graph) receiveResends(p *pass, from *topicLog) (copies effects.History)
 		if from.topic != p.origin.TopicIndex {
 			x.Records = min(x.Records, from.forwardedOfResend(i))
 		}
-		if copies.Add(x); !p.group.Spec.IgnoresUpstreamDuplicates() {
+		copies.Add(x)
+		if !p.group.Spec.IgnoresUpstreamDuplicates() {
 			p.extraByResend[i] += x.Records
 		}
 	}
@@ -65,7 +66,8 @@ func (g *Graph) fractionReceivedBy(group int, r *effects.Resend) float64 {
 	position := 0.0 // the records of r.From that the group has passed
 	for _, p := range g.passesByGroup[group] {
 		for i := 0; p.origin == r.From && i < len(p.reads); i++ {
-			if x := &p.reads[i]; p.predecessor != nil { // A standby group begins in the middle of its input.
+			x := &p.reads[i]
+			if p.predecessor != nil { // A standby group begins in the middle of its input.
 				position = max(position, totalRecords(x.Stream)-x.Pending)
 			} else {
 				position = max(position, x.Processed+x.Skipped+x.Deleted)

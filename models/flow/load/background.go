@@ -12,7 +12,8 @@ import (
 // placement, or nil if no topic is cleaned.
 func (st *Stage) CleanerTrafficByBroker(states []faults.BrokerState) (all []Traffic) {
 	for b := 0; st.KeysByTopic != nil && b < st.Cluster.BrokerCount(); b++ {
-		if all = append(all, Traffic{}); states[b+1] != faults.BrokerDown {
+		all = append(all, Traffic{})
+		if states[b+1] != faults.BrokerDown {
 			all[b] = st.CleanerTraffic(st.Cluster.PartitionsOn(kafka.BrokerID(b + 1)))
 		}
 	}

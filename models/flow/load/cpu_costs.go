@@ -41,7 +41,8 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 		c := &spec.Clusters[i]
 		sessions, partitions := spec.FollowerSessions(i)
 		cores[i] += fetchSessions{sessions, partitions, 2, c.Config.ReplicaFetchWaitMax}.cores(c, followerWakeups[i])
-		if cores[i] /= float64(len(c.Brokers)); c.Brokers[0].Hardware.CPUPerPartition == 0 {
+		cores[i] /= float64(len(c.Brokers))
+		if c.Brokers[0].Hardware.CPUPerPartition == 0 {
 			cores[i] = 0
 		}
 	}

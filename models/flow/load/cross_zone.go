@@ -131,7 +131,8 @@ func (st *Stage) spreadAt(s setup.RackSpread, cluster int, zones []string, at si
 			at >= sim.Time(f.At).Add(f.Duration) {
 			continue
 		}
-		if lost := slices.Index(st.Racks.Names[cluster], f.Target.Rack); lost >= 0 && s[lost] < 1-rounding.SaturationTolerance {
+		lost := slices.Index(st.Racks.Names[cluster], f.Target.Rack)
+		if lost >= 0 && s[lost] < 1-rounding.SaturationTolerance {
 			remaining := 1 - s[lost]
 			s = slices.Clone(s)
 			s[lost] = 0

@@ -76,7 +76,8 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 		} else {
 			st.Cluster.AdvanceLeadersTo(w.From)
 			st.Cluster.SetPlacementToTime(w.From)
-			if k := slices.IndexFunc(st.latestIntervals, func(x SteadyInterval) bool { return x.From == w.From }); k >= 0 {
+			k := slices.IndexFunc(st.latestIntervals, func(x SteadyInterval) bool { return x.From == w.From })
+			if k >= 0 {
 				w.copyDivisionFrom(&st.latestIntervals[k])
 			} else {
 				w.StreamSharesByBroker = buffers
@@ -118,7 +119,8 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 			if leader == kafka.NoBroker {
 				continue
 			}
-			if readers[s.TopicIndex].addCrossZoneReads(copies, leader, replicas, states, share); writers != nil {
+			readers[s.TopicIndex].addCrossZoneReads(copies, leader, replicas, states, share)
+			if writers != nil {
 				copies.Producers += float64(share * max(0, 1-writers[st.Racks.RackByBroker[leader]]))
 			}
 			if !isCounted[s.TopicIndex] {
@@ -139,7 +141,8 @@ func (iv *SteadyInterval) AddPartitionTraffic(
 		if states[b] == faults.BrokerDown {
 			continue
 		}
-		if liveReplicas++; leader == kafka.NoBroker || states[b] < states[leader] {
+		liveReplicas++
+		if leader == kafka.NoBroker || states[b] < states[leader] {
 			leader = b
 		}
 	}

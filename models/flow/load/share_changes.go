@@ -27,9 +27,11 @@ func (st *Stage) takeShares(iv *SteadyInterval, earlier []SteadyInterval) {
 	}
 	var changes []ShareChange
 	for b, shares := range buffers {
-		if buffers[b] = shares[:0]; iv.shareChangesByBroker != nil {
+		buffers[b] = shares[:0]
+		if iv.shareChangesByBroker != nil {
 			first := earlier[0].StreamSharesByBroker[b]
-			if changes = appendShareChanges(changes[:0], first, shares); len(changes) < len(shares)/2 {
+			changes = appendShareChanges(changes[:0], first, shares)
+			if len(changes) < len(shares)/2 {
 				iv.StreamSharesByBroker[b], iv.shareChangesByBroker[b] = first, reuseOrClone(changes, earlier,
 					func(x *SteadyInterval) []ShareChange { return x.ShareChangesOf(b) })
 				continue

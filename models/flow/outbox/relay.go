@@ -123,7 +123,8 @@ func (c *Config) planCatchUp(step *timespan.Span, lanes []lane) (spare float64) 
 	width, least := 0.0, 0.0
 	for i := range lanes {
 		if l := &lanes[i]; l.stored > 0 && !l.isHeldAt(step.From) {
-			if width += l.width; least == 0 || l.stored < least {
+			width += l.width
+			if least == 0 || l.stored < least {
 				least = l.stored
 			}
 		}
@@ -133,7 +134,8 @@ func (c *Config) planCatchUp(step *timespan.Span, lanes []lane) (spare float64) 
 	}
 	sent, accepted := c.MaxRates(*step)
 	regular := c.Records(step.From, step.To) / step.Length().Seconds()
-	if spare = min(sent-regular, (accepted-regular)/width); spare <= 0 {
+	spare = min(sent-regular, (accepted-regular)/width)
+	if spare <= 0 {
 		return 0
 	}
 	length := time.Duration(min(least/spare/stepsPerCatchUp, step.Length().Seconds()) * float64(time.Second))
@@ -157,7 +159,8 @@ func (c *Config) advance(l *lane, step *Step, created, spare float64) {
 		drained := min(l.stored, spare*step.Length().Seconds())
 		late := LateRecords{Records: l.width * (created + drained)}
 		late.Longest = step.From.Sub(min(step.From, rounding.FirstTimeAbove(since, step.To, 0, createdBy)))
-		if l.stored -= drained; l.stored > 0 {
+		l.stored -= drained
+		if l.stored > 0 {
 			l.oldest = rounding.FirstTimeAbove(since, step.To, created+drained, createdBy)
 		} else {
 			l.oldest = min(step.To, c.LastRecord)

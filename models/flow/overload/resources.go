@@ -63,7 +63,8 @@ func (st *Stage) newBrokerResources() brokerResources {
 			rs.all[load.ResourcesPerBroker*b+r] = brokerResource{
 				hardware: h, bucket: buckets[r], broker: kafka.BrokerID(b + 1), event: events[r], overloadedAt: sim.Never,
 			}
-			if rs.indexes[b][r] = load.ResourcesPerBroker*b + r; isShared {
+			rs.indexes[b][r] = load.ResourcesPerBroker*b + r
+			if isShared {
 				rs.indexes[b][r] = load.ResourcesPerBroker*first + r
 			}
 		}

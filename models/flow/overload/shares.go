@@ -100,7 +100,8 @@ func (o *simulator) addLeaderLane(
 			use := resourceUse{
 				&rs.all[rs.indexes[b][r]], amount / width, host.Resource(r) != host.NetworkOut || s.Config.Acks == scenario.AcksAll,
 			}
-			if l.uses = append(l.uses, use); use.limitsWrite {
+			l.uses = append(l.uses, use)
+			if use.limitsWrite {
 				use.resource.limitedLeaders = append(use.resource.limitedLeaders, l)
 			}
 			if o.stage.MeasuresWaits {
@@ -120,7 +121,8 @@ func (o *simulator) allocateCapacity() {
 	o.resetAllocation()
 	for total := 0.0; ; {
 		rounds := o.roundsUntilNextSettlement(total * o.minGrowth())
-		if total += rounds; math.IsInf(rounds, 1) {
+		total += rounds
+		if math.IsInf(rounds, 1) {
 			return
 		}
 		for _, l := range o.lanes {
@@ -175,7 +177,8 @@ func (o *simulator) roundsUntilNextSettlement(least float64) float64 {
 		w := &o.writers[i]
 		missing, growth := w.demand, 0.0
 		for _, l := range w.lanes {
-			if missing -= l.rate; !l.isSettled {
+			missing -= l.rate
+			if !l.isSettled {
 				growth, rounds = growth+l.recordsPerRound, min(rounds, (l.demand-l.rate)/l.recordsPerRound)
 			}
 		}
@@ -230,7 +233,8 @@ func (w *writer) settleSatisfiedLanes() {
 
 // lowerRateBy returns an excess of the lane's rate to its resources, unless it is only a rounding error.
 func (l *leaderLane) lowerRateBy(excess float64) {
-	if excess = min(excess, l.rate); excess > l.rate*rounding.SaturationTolerance {
+	excess = min(excess, l.rate)
+	if excess > l.rate*rounding.SaturationTolerance {
 		l.rate -= excess
 		l.addLoad(-excess)
 	}
@@ -246,7 +250,8 @@ func (r *brokerResource) settleLimitedLanes() {
 		l.settle()
 		r.roundDuration = time.Duration(min(l.recordsPerRound/l.rate, time.Hour.Seconds()) * float64(time.Second))
 		w := l.writer
-		if w.isLimited = true; !w.hasFullBuffer || w.isAdaptive {
+		w.isLimited = true
+		if !w.hasFullBuffer || w.isAdaptive {
 			continue
 		}
 		for _, other := range w.lanes {

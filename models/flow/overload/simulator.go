@@ -122,7 +122,8 @@ func (o *simulator) runPeriod(x timespan.Span) {
 		o.allocateCapacity()
 		for i := range o.writers {
 			o.writers[i].noteSaturation()
-			if client := o.stage.Streams[i].ProducerClientIndex; o.writers[i].queue != nil {
+			client := o.stage.Streams[i].ProducerClientIndex
+			if o.writers[i].queue != nil {
 				o.limits[client] = o.appendWriteLimits(o.limits[client], i, x)
 			} else {
 				o.limitForwarding(i, x)
@@ -198,10 +199,13 @@ func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespa
 		var awaited *brokerResource
 		if w.isLimited || w.heldRecords > 0 {
 			limit.MaxRecordsPerSecond, awaited = l.maxRate()
-		} else if awaited = l.slowestResource(); awaited != nil && o.longestDelay > 0 {
-			limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
 		} else {
-			continue
+			awaited = l.slowestResource()
+			if awaited != nil && o.longestDelay > 0 {
+				limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
+			} else {
+				continue
+			}
 		}
 		limit.Cause = o.causeOf(awaited, x.From)
 		limits = append(limits, limit)

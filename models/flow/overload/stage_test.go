@@ -58,7 +58,8 @@ func simulate(t *testing.T, settings ...string) (*Stage, []*sendqueue.Queue) {
 
 func TestLoadWithinCapacityIsNotSimulated(t *testing.T) {
 	t.Parallel()
-	if st, queues := simulate(t, "producers.a.rate", "28000/s"); queues != nil || len(st.Overloads())+len(st.Warnings()) > 0 {
+	st, queues := simulate(t, "producers.a.rate", "28000/s")
+	if queues != nil || len(st.Overloads())+len(st.Warnings()) > 0 {
 		t.Errorf("29 MB/s give %d queues, overloads %v and warnings %v", len(queues), st.Overloads(), st.Warnings())
 	}
 }
@@ -80,7 +81,8 @@ func TestCapacityIsSharedFairly(t *testing.T) {
 		steady := flowtest.Seconds(200, 600)
 		for i, q := range queues {
 			_, accepted := q.Finish(st.ProducerTopicOf)
-			if got := (accepted.Integral(steady.To) - accepted.Integral(steady.From)) / 400; !(math.Abs(got/c.want[i]-1) < 0.01) {
+			got := (accepted.Integral(steady.To) - accepted.Integral(steady.From)) / 400
+			if !(math.Abs(got/c.want[i]-1) < 0.01) {
 				t.Errorf("%+v: producer %d writes %.0f records/s", c, i, got)
 			}
 		}

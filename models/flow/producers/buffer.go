@@ -242,7 +242,8 @@ func (buf *Buffer) periodsWithoutSpace(
 		held := func(at sim.Time) float64 {
 			return buf.occupiedSpace(stalls, refused, timespan.Span{From: oldest, To: at})
 		}
-		if at = oldest; len(refused) > 0 {
+		at = oldest
+		if len(refused) > 0 {
 			at = max(at, refused[len(refused)-1].To)
 		}
 		if at >= end || held(end) <= capacity {
@@ -328,7 +329,8 @@ func (buf *Buffer) Delay(loadEnd, last sim.Time) *stats.Sketch {
 			if len(full) > 0 {
 				until = min(until, full[0].From)
 			}
-			if end := min(x.To, last); until > x.From {
+			end := min(x.To, last)
+			if until > x.From {
 				records := x.RecordFraction * buf.offeredRecords(x.From, until)
 				addFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
 			}

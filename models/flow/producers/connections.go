@@ -53,7 +53,8 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 // maxBatchBytes returns the size of a producer's full batches.
 func maxBatchBytes(p *scenario.Producer) unit.Bytes {
 	bytes, records := producer.BatchCapacity(new(clientrules.ProducerOf(p.Client)), &p.Config)
-	if bytes = max(1, bytes, p.RecordSize.Mean); records <= int64(bytes) {
+	bytes = max(1, bytes, p.RecordSize.Mean)
+	if records <= int64(bytes) {
 		bytes = min(bytes, unit.Bytes(records)*recordstream.CompressedSize(p, &p.Config))
 	}
 	return bytes

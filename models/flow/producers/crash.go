@@ -141,7 +141,8 @@ func (st *Stage) recordsInMemoryFactors(producer int, crashes []faults.ProducerC
 				age = max(age, open)
 			}
 		}
-		if age = min(age, c.From.Sub(0)); age > 0 {
+		age = min(age, c.From.Sub(0))
+		if age > 0 {
 			factors = append(factors, scenario.Burst{At: c.From.Sub(0) - age, Hold: age, Factor: 1 - c.RunningFraction})
 		}
 	}

@@ -164,7 +164,8 @@ func (r *relay) maxRates(step timespan.Span) (sent, accepted float64) {
 		accepted = min(accepted, budget.MaxRate(step), r.spareWriteCapacity(&r.Spec.Topics[s.TopicIndex], step.From)/size)
 	}
 	for _, l := range r.Effects.WriteLimits() {
-		if s := &r.Streams[l.StreamIndex]; s.IsWrittenBy(r.index) && l.Contains(step.From) && s.IsActiveAt(step.From) && l.RecordFraction > 0 {
+		s := &r.Streams[l.StreamIndex]
+		if s.IsWrittenBy(r.index) && l.Contains(step.From) && s.IsActiveAt(step.From) && l.RecordFraction > 0 {
 			accepted = min(accepted, l.MaxRecordsPerSecond/(l.RecordFraction*s.FractionOfProducerRate))
 		}
 	}
@@ -176,7 +177,8 @@ func (r *relay) maxRates(step timespan.Span) (sent, accepted float64) {
 func (r *relay) spareWriteCapacity(topic *scenario.Topic, at sim.Time) float64 {
 	spare := maxTopicThroughput(r.Spec, topic)
 	for i := range r.Streams {
-		if s, t := &r.Streams[i], &r.Spec.Topics[r.Streams[i].TopicIndex]; t.Cluster == topic.Cluster && !s.IsWrittenBy(r.index) {
+		s, t := &r.Streams[i], &r.Spec.Topics[r.Streams[i].TopicIndex]
+		if t.Cluster == topic.Cluster && !s.IsWrittenBy(r.index) {
 			spare -= s.RateAt(at) * float64(s.MeanRecordBytes) * float64(t.ReplicationFactor) / float64(topic.ReplicationFactor)
 		}
 	}

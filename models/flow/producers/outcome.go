@@ -141,7 +141,8 @@ func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
 		if p.Spec.HasOutbox { // The rest waits in the store.
 			overflow = 0
 		}
-		if queued = max(0, queued+growth-overflow); growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
+		queued = max(0, queued+growth-overflow)
+		if growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
 			queued, overflow = 0, 0
 		}
 		stalled, expired := p.stalledRecords(before, now)

@@ -74,7 +74,8 @@ func (p *Producer) stalledRecords(before, now sim.Time) (waiting, failed float64
 		joinedBy := func(at sim.Time) float64 {
 			return float64(x.RecordFraction * p.OfferedRecords(x.From, max(x.From, min(at, x.StallsNewRecordsUntil))))
 		}
-		if failed += joinedBy(min(now, x.To)-timeout) - joinedBy(before-timeout); now < x.To {
+		failed += joinedBy(min(now, x.To)-timeout) - joinedBy(before-timeout)
+		if now < x.To {
 			waiting += joinedBy(now) - joinedBy(now-timeout)
 		}
 	}

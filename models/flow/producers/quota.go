@@ -41,7 +41,8 @@ func NewQuotaRegistry(p *setup.Scenario) *quota.Registry {
 // result holds for all runs in which nothing else limits the producer's writes.
 func Throttle(p *setup.Scenario, producer int, a *quota.Allowance) {
 	w := &p.Clients[producer]
-	if w.Quota = a; w.Spec.Arrivals == scenario.SendAfterAck { // It slows down instead of building a backlog.
+	w.Quota = a
+	if w.Spec.Arrivals == scenario.SendAfterAck { // It slows down instead of building a backlog.
 		return
 	}
 	if hasQuotaOnReroutedWrites(p, producer) { // Its rate in each cluster depends on the run (runSendQueues).
@@ -51,7 +52,8 @@ func Throttle(p *setup.Scenario, producer int, a *quota.Allowance) {
 	all := p.NewStream(producer, w.Spec.Topic, 1, w.RateCurve)
 	b.AddStream(setup.NoIndex, &all)
 	_, last := p.LoadAndRunEnd()
-	if b.AdvanceTo(last, nil); !b.HasQueued() {
+	b.AdvanceTo(last, nil)
+	if !b.HasQueued() {
 		return
 	}
 	w.Backlog, w.RateCurve = b.Finish(p.ProducerTopicOf)

@@ -60,7 +60,8 @@ func TestStalledRecordsExpireAfterDeliveryTimeout(t *testing.T) {
 	st := newStage(t)
 	st.Effects.AddWriteStall(flowtest.WriteStall(0, 0.25, flowtest.Seconds(600, 900)))
 	st.Effects.AddWriteStall(flowtest.WriteStall(0, 1, flowtest.Seconds(1200, 1300))) // shorter than the timeout
-	if got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostExpired: 25 * (300 - 120)}); got != want {
+	got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostExpired: 25 * (300 - 120)})
+	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
@@ -69,7 +70,8 @@ func TestDroppedRecordsNeverReachTheTopic(t *testing.T) {
 	t.Parallel()
 	st := newStage(t)
 	got := counts(t, st, flowtest.Seconds(600, 630))
-	if written := st.Streams[0].RecordsBetween(0, sim.Time(time.Hour)); got.LostToFullBuffer != 3000 || written != 357_000 {
+	written := st.Streams[0].RecordsBetween(0, sim.Time(time.Hour))
+	if got.LostToFullBuffer != 3000 || written != 357_000 {
 		t.Errorf("%d records are dropped and %g written, want 3,000 and 357,000", got.LostToFullBuffer, written)
 	}
 }
@@ -78,7 +80,8 @@ func TestDroppedRecordsNeverReachTheTopic(t *testing.T) {
 func TestCrashedProducerLosesTheRecordsOfItsDowntime(t *testing.T) {
 	t.Parallel()
 	st := newStage(t, "faults", "[{at: 10 min, kind: producer_crash, target: producer p, duration: 100 s}]")
-	if got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostToClientCrash: 100 * 100}); got != want {
+	got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostToClientCrash: 100 * 100})
+	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

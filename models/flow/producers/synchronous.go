@@ -157,7 +157,8 @@ func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProduc
 	sp.finish(last)
 	st.setProducerRateInRun(in.index, curve)
 	w := &st.producers[in.index]
-	if w.Backlog, w.synchronous = &sp.outcome, sp; w.crashEffects != nil {
+	w.Backlog, w.synchronous = &sp.outcome, sp
+	if w.crashEffects != nil {
 		w.crashEffects = &crashEffects{first: w.crashEffects.first, generatedRate: curve, survivingRate: curve}
 	}
 	return sp

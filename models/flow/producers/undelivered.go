@@ -54,7 +54,8 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 		p.dropPeriods = append(p.dropPeriods, drops...)
 		for _, x := range stalls {
 			endless := x.To > last
-			if x = x.clampTo(loadEnd); endless {
+			x = x.clampTo(loadEnd)
+			if endless {
 				x.To = last
 			}
 			n, expired := x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil), p.expiredRecords(&x, drops)

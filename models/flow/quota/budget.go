@@ -30,7 +30,8 @@ func (q *Budget) MaxRate(x timespan.Span) float64 {
 
 // BeginStep returns how many records the quota allows in a step.
 func (q *Budget) BeginStep(step timespan.Span) float64 {
-	if q.rate = q.MaxRate(step); q.allowance != nil && step.From == 0 {
+	q.rate = q.MaxRate(step)
+	if q.allowance != nil && step.From == 0 {
 		q.creditRecords = q.allowance.burstWindow.Seconds() * q.rate
 	}
 	return q.rate*step.To.Sub(step.From).Seconds() + q.creditRecords

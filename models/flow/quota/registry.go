@@ -98,7 +98,8 @@ func (r *Registry) saturatedPeriods(usages []usage) []timespan.Span {
 	all, backlogSeconds, step := []timespan.Span{}, 0.0, max(time.Second, r.spec.Duration/(24*60*6))
 	for at := sim.Time(0); at < last; at = at.Add(step) {
 		x, before := timespan.Span{From: at, To: at.Add(step)}, backlogSeconds
-		switch backlogSeconds = max(0, backlogSeconds+r.quotaSecondsUsed(usages, x)-step.Seconds()); {
+		backlogSeconds = max(0, backlogSeconds+r.quotaSecondsUsed(usages, x)-step.Seconds())
+		switch {
 		case before > 0:
 			all[len(all)-1].To = x.To
 		case backlogSeconds > 0:

@@ -67,7 +67,8 @@ func (q *eventQueue) popNext(until sim.Time) (sim.Event, bool) {
 	}
 	l := &q.fifoByKind[from]
 	e := l.events[l.head]
-	if l.head++; l.hasEvents() {
+	l.head++
+	if l.hasEvents() {
 		q.headTimes[from] = l.events[l.head].At
 	} else {
 		l.events, l.head, q.headTimes[from] = l.events[:0], 0, sim.Never

@@ -181,7 +181,8 @@ func (g *Group) advanceTo(until sim.Time) {
 			return
 		}
 		g.handleEvent(&e)
-		if g.isClockSuspended = g.membersHaveLatestGeneration && g.overdueMemberCount == 0 && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
+		g.isClockSuspended = g.membersHaveLatestGeneration && g.overdueMemberCount == 0 && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent()
+		if g.isClockSuspended {
 			g.mergeLockstepMembers()
 		}
 	}
@@ -330,7 +331,8 @@ func (g *Group) EnforceRebalance() {
 func (g *Group) PauseMember(i int32, sinceCommit time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Paused {
 		g.simulateIndividually(i)
-		if m.Paused = true; !m.isDisconnected {
+		m.Paused = true
+		if !m.isDisconnected {
 			g.startSessionTimeout(i, sinceCommit)
 		}
 	}
@@ -351,7 +353,8 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	if !m.Up || !m.Paused {
 		return
 	}
-	if m.Paused = false; m.isDisconnected {
+	m.Paused = false
+	if m.isDisconnected {
 		return
 	}
 	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool { return x.key == m.stateMachine.Key() })
@@ -361,7 +364,8 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	deferred := m.deferredEvents
 	m.deferredEvents = nil
 	for _, e := range deferred {
-		if e.At = g.queue.now; e.Kind == evCloseMember {
+		e.At = g.queue.now
+		if e.Kind == evCloseMember {
 			g.queue.scheduleAfter(remainingPollTime, e.Kind, e.Entity, e.Arg)
 		} else {
 			g.deliverToMember(&e)
@@ -451,7 +455,8 @@ func (g *Group) applyMemberEffects(i int32, effects []groups.MemberEffect) {
 		case groups.FindCoordinator:
 			g.queue.scheduleAfter(2*g.oneWayNetworkDelay, evCoordinatorFound, sim.Entity(i), m.Incarnation)
 		case groups.CommitBeforeRevoke:
-			if m.rebalanceCommitAt = g.now(); e.StopDelivery {
+			m.rebalanceCommitAt = g.now()
+			if e.StopDelivery {
 				g.changeOwnership(i, e.Partitions, false, m.rebalanceCommitAt)
 			}
 			g.queue.scheduleAfter(2*g.oneWayNetworkDelay, evPartitionsRevoked, sim.Entity(i), m.Incarnation)

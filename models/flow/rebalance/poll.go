@@ -33,7 +33,8 @@ func (g *Group) setProcessing(m *Member, isProcessing bool, missesPollAt sim.Tim
 	if m.missesPollAt != 0 {
 		g.overdueMemberCount--
 	}
-	if m.isProcessing, m.missesPollAt = isProcessing, missesPollAt; missesPollAt != 0 {
+	m.isProcessing, m.missesPollAt = isProcessing, missesPollAt
+	if missesPollAt != 0 {
 		g.overdueMemberCount++
 	}
 }

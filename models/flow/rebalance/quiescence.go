@@ -22,7 +22,8 @@ func (g *Group) isQuiescent(ignoresEvicted bool) bool {
 		if m.isSilent() || ignoresEvicted && m.isProcessing && !g.coordinator.HasMember(m.stateMachine.Key()) {
 			continue
 		}
-		if live++; m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
+		live++
+		if m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
 			return false
 		}
 	}

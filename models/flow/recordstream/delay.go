@@ -43,7 +43,8 @@ func (d *Delay) AddRecords(first, last time.Duration, records float64) {
 
 // AddStep records how many records were accepted in a step, and the longest wait among them.
 func (d *Delay) AddStep(step DelaySample, accepted float64) {
-	if d.AcceptedRecords += accepted; step.Longest > 0 {
+	d.AcceptedRecords += accepted
+	if step.Longest > 0 {
 		d.Samples = append(d.Samples, step)
 	}
 }
@@ -60,7 +61,8 @@ func (d *Delay) OldestAcceptedIn(period timespan.Span) (createdAt sim.Time, caus
 	if i+1 < len(d.Samples) && d.Samples[i+1].From == x.To {
 		last = max(first, x.To.Add(-d.Samples[i+1].Longest))
 	}
-	if createdAt = first; period.From > x.From {
+	createdAt = first
+	if period.From > x.From {
 		createdAt = first.Add(timespan.Scale(last.Sub(first), float64(period.From.Sub(x.From))/float64(x.Length())))
 	}
 	return min(createdAt, period.From), cmp.Or(x.Cause, d.Cause)
@@ -95,7 +97,8 @@ func (d *Delay) peaks() (peaks []DelaySample) {
 	const periodsPerRun = 512
 	longest := d.Samples[len(d.Samples)-1].To.Sub(0) / periodsPerRun
 	for _, x := range d.Samples {
-		if n := len(peaks) - 1; n >= 0 && peaks[n].To == x.From && peaks[n].Cause == x.Cause && x.To.Sub(peaks[n].From) <= longest {
+		n := len(peaks) - 1
+		if n >= 0 && peaks[n].To == x.From && peaks[n].Cause == x.Cause && x.To.Sub(peaks[n].From) <= longest {
 			peaks[n].To, peaks[n].Longest = x.To, max(peaks[n].Longest, x.Longest)
 		} else {
 			peaks = append(peaks, x)

@@ -85,7 +85,8 @@ func (a *SteeredArrivals) ExtraRecords(partition int, period timespan.Span) (rec
 		a.lastByNumber = append(a.lastByNumber, extraRecords{})
 	}
 	last := &a.lastByNumber[partition]
-	if period = common(period, a.Span); last.period == period {
+	period = common(period, a.Span)
+	if last.period == period {
 		return last.records, last.terms
 	}
 	*last = extraRecords{period: period}

@@ -183,7 +183,8 @@ func (s *Stream) RateAt(at sim.Time) float64 {
 // PeakRate returns an upper bound on the record stream's records per second between two times.
 func (s *Stream) PeakRate(from, to sim.Time) float64 {
 	if w := s.WriterPeriod; w != nil {
-		if from, to = max(from, w.From), min(to, w.To); from > to {
+		from, to = max(from, w.From), min(to, w.To)
+		if from > to {
 			return 0
 		}
 	}

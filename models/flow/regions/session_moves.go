@@ -14,7 +14,8 @@ import (
 // one topic, because the user changes region or the producer fails over.
 func (st *Stage) countMovedSessions(r *tally.Regions) {
 	add := func(sessions float64, from, to int) {
-		if r.MovedSessions += sessions; !st.Spec.TopicsMeet(from, to) {
+		r.MovedSessions += sessions
+		if !st.Spec.TopicsMeet(from, to) {
 			r.SplitSessions += sessions
 		}
 	}

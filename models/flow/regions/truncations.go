@@ -70,7 +70,8 @@ func (st *Stage) missedByMirrors() map[*recordstream.Stream]float64 {
 // recountTruncated sets the truncated records of a topic to those of other incidents, and those that are lost or unmirrored.
 func recountTruncated(t *tally.TopicRecords, inOtherIncidents float64, unmirrored way.Counts) {
 	ways := t.Ways.Truncated.ScaledTo(inOtherIncidents)
-	if ways.Merge(unmirrored); ways.Total() < float64(t.LostAcked) {
+	ways.Merge(unmirrored)
+	if ways.Total() < float64(t.LostAcked) {
 		ways = t.Ways.LostAcked
 	}
 	t.Truncated = min(t.Acked, rounding.ToInt(ways.Total()))

@@ -102,7 +102,8 @@ func (st *Stage) recordsWithoutCopy(stream int, t *takeover) float64 {
 			records += st.recordsLeftInFlight(x, s)
 		}
 		for _, i := range st.StreamIndexesByTopic[*spec.Forward] {
-			if output := &st.Streams[i]; output.ForwardingGroupIndex == g && output.SourceStreamIndex == stream && !st.Spec.IsMirror(spec) {
+			output := &st.Streams[i]
+			if output.ForwardingGroupIndex == g && output.SourceStreamIndex == stream && !st.Spec.IsMirror(spec) {
 				records += st.recordsWithoutCopy(i, t)
 			}
 		}

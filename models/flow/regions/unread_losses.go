@@ -32,7 +32,8 @@ func (st *Stage) countUnreadLosses(counts *tally.Counts) {
 		}
 	}
 	for _, o := range st.outages {
-		if s := &st.Streams[o.PrimaryStream]; o.From < loadEnd && st.destroysOnlyCopy(o) {
+		s := &st.Streams[o.PrimaryStream]
+		if o.From < loadEnd && st.destroysOnlyCopy(o) {
 			destroyedByStream[s] = s.RecordsBetween(st.startOfUnmirroredHistory(o), o.From)
 		}
 	}

@@ -68,7 +68,8 @@ func (r *Reader) BeginStep(age time.Duration, writtenBytes func(k int, from, to 
 	r.rates, r.demands, r.fetches, r.segmentBytes = r.rates[:0], r.demands[:0], r.fetches[:0], 0
 	for k, t := range r.group.Topics {
 		topic := in.TopicAt(t, now)
-		if r.localStarts[k] = math.MinInt64; !topic.Config.IsTiered() || age <= 0 {
+		r.localStarts[k] = math.MinInt64
+		if !topic.Config.IsTiered() || age <= 0 {
 			continue
 		}
 		waiting := writtenBytes(k, now.Add(-age), now)
@@ -94,7 +95,8 @@ func (r *Reader) AddPartition(member int32, broker kafka.BrokerID) {
 // Allocate determines the rate of each member. processingRate returns the bytes per second that a member can
 // process.
 func (r *Reader) Allocate(members int, processingRate func(member int32) float64) {
-	if r.rates = append(r.rates, make([]float64, members)...); r.isStoreDown() {
+	r.rates = append(r.rates, make([]float64, members)...)
+	if r.isStoreDown() {
 		return
 	}
 	r.mergeFetches()

@@ -64,7 +64,8 @@ func (st *Stage) FillBrokerLoad(counts *tally.Counts, intervals []load.SteadyInt
 // one, unless a log cleaner or remote reads make them differ.
 func (st *Stage) newBrokerCounts() tally.Broker {
 	b := tally.Broker{NetworkInBytesPerSecond: new(stats.Sketch), NetworkOutBytesPerSecond: new(stats.Sketch)}
-	if b.DiskWriteBytesPerSecond = b.NetworkInBytesPerSecond; st.KeysByTopic != nil || st.HasTieredStorage {
+	b.DiskWriteBytesPerSecond = b.NetworkInBytesPerSecond
+	if st.KeysByTopic != nil || st.HasTieredStorage {
 		b.DiskWriteBytesPerSecond = new(stats.Sketch)
 	}
 	return b

@@ -40,7 +40,8 @@ func (m *machineUsage) addTraffic(own *load.Traffic, total *hostLoad, requestCor
 		}
 	}
 	use := m.burstCredit.ChargeTraffic(&t, h, seconds)
-	if use[host.CPU] = cpu; own.NetworkIn > 0 { // A broker without traffic is down or has no partitions.
+	use[host.CPU] = cpu
+	if own.NetworkIn > 0 { // A broker without traffic is down or has no partitions.
 		use[host.CPU] = load.WithRequestCPU(cpu, requestCores/float64(h.Cores))
 	}
 	m.elapsedSeconds += seconds

@@ -33,7 +33,8 @@ func NewSchedule(f *scenario.ProcessingFailures, lasts, attemptTime time.Duratio
 			s.LongestBackoff, s.LongestBackoffStart = backoff, s.Duration
 		}
 		period = backoff + attemptTime
-		if s.Retries, s.Duration = s.Retries+1, s.Duration+period; s.Duration >= lasts {
+		s.Retries, s.Duration = s.Retries+1, s.Duration+period
+		if s.Duration >= lasts {
 			return s
 		}
 	}

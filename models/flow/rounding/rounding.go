@@ -45,7 +45,8 @@ func DivideByWeight[T any](records int64, topics []T, weightOf func(*T) float64)
 	}
 	parts := make([]float64, len(topics))
 	for k := range topics {
-		if parts[k] = float64(records) / float64(len(topics)); total > 0 {
+		parts[k] = float64(records) / float64(len(topics))
+		if total > 0 {
 			parts[k] = float64(records) * (weightOf(&topics[k]) / total)
 		}
 	}

@@ -116,7 +116,8 @@ func (s *SceneRecorder) sampledFencingTime(b *faults.BrokerFault, n int, nominal
 	first, heartbeat := nominal, s.Spec.Clusters[s.Cluster.ClusterOf(b.Brokers[0])].Config.HeartbeatInterval
 	for _, p := range s.Cluster.PartitionsOn(kafka.BrokerID(n + 1)) {
 		for i := range s.Effects.ImpactsByPartition()[p] {
-			if o := &s.Effects.ImpactsByPartition()[p][i]; o.At == b.At && nominal.Sub(o.At)-o.ISRShrinkDelay <= heartbeat {
+			o := &s.Effects.ImpactsByPartition()[p][i]
+			if o.At == b.At && nominal.Sub(o.At)-o.ISRShrinkDelay <= heartbeat {
 				first = min(first, o.At.Add(o.ISRShrinkDelay))
 			}
 		}
@@ -132,7 +133,8 @@ func (s *SceneRecorder) slowPeriods(cluster, brokerID int) (periods []statePerio
 		})
 	}
 	for i := range s.Degradation.Periods() {
-		if x := &s.Degradation.Periods()[i]; x.Request.ClusterIndex == cluster && slices.ContainsFunc(x.Request.Faults, isTarget) {
+		x := &s.Degradation.Periods()[i]
+		if x.Request.ClusterIndex == cluster && slices.ContainsFunc(x.Request.Faults, isTarget) {
 			periods = append(periods, statePeriod{x.Span, playback.Slow})
 		}
 	}

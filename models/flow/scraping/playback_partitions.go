@@ -98,7 +98,8 @@ func (s *SceneRecorder) outOfSyncBrokers(replicas []kafka.BrokerID, count int, a
 			if change.At > at {
 				break
 			}
-			if until = change.At; change.Value != playback.Running {
+			until = change.At
+			if change.Value != playback.Running {
 				until = math.MaxInt64 - change.At // The broker that failed first left the ISR first.
 			}
 		}

@@ -157,7 +157,8 @@ func (s *Scraper) addControllers() {
 			node.ActiveControllerSeries = scrape.DerivedSeries(func(k int) float64 {
 				running, before := 0.0, 0.0
 				for other := range up {
-					if running += up[other].At(k); other < i {
+					running += up[other].At(k)
+					if other < i {
 						before = running
 					}
 				}

@@ -30,7 +30,8 @@ func TestScrapedOffsetsFollowTheProducedRecords(t *testing.T) {
 	produced := 100 * got.At(k).Seconds()
 	const tolerance = 1e-4 // Offsets are whole numbers.
 	flowtest.CheckClose(t, "the number of acknowledged records", got.AckedRecordsByProducer[0].At(k), produced, tolerance)
-	if offsets, members := len(got.Groups[0].Offsets), got.Groups[0].MemberCount.At(k); offsets != 3 || members != 3 {
+	offsets, members := len(got.Groups[0].Offsets), got.Groups[0].MemberCount.At(k)
+	if offsets != 3 || members != 3 {
 		t.Fatalf("the group has %d offsets and %g members, want 3 of each", offsets, members)
 	}
 	for _, x := range got.Groups[0].Offsets {

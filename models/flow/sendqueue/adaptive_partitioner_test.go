@@ -21,7 +21,8 @@ func TestMeanSlowPartitionWeight(t *testing.T) {
 			total := n*(longest+1) - queued
 			elapsed += 1 / float64(total)
 			for p, drawn := 0, random.IntN(total); drawn >= 0; p++ {
-				if drawn -= longest + 1 - queues[p]; drawn < 0 {
+				drawn -= longest + 1 - queues[p]
+				if drawn < 0 {
 					queues[p]++
 				}
 			}

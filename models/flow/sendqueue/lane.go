@@ -71,7 +71,8 @@ func (l *writeLane) inherit(old *writeLane) {
 // remainingAfter returns how many records are still queued after a step, and how many expire in it
 // because they have been in the buffer for longer than timeout.
 func (l *writeLane) remainingAfter(step timespan.Span, timeout time.Duration) (remaining, expired float64) {
-	if remaining = l.queued + l.inflow - l.capacity; remaining <= backlog.Epsilon {
+	remaining = l.queued + l.inflow - l.capacity
+	if remaining <= backlog.Epsilon {
 		return 0, 0
 	}
 	if timeout >= step.To.Sub(0) {

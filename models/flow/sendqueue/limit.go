@@ -138,7 +138,8 @@ func (q *Queue) totalLimit(streams []recordstream.Stream, period timespan.Span) 
 		rate := math.Inf(1)
 		for i := range q.streams[k].lanes {
 			l := &q.streams[k].lanes[i]
-			if rate = min(rate, l.maxRate/l.width); rate < slowest {
+			rate = min(rate, l.maxRate/l.width)
+			if rate < slowest {
 				slowest, total.Cause = rate, l.rateCause
 			}
 		}

@@ -76,7 +76,8 @@ func (q *Queue) Finish(topicPosition func(*recordstream.Stream) int) (*Outcome, 
 	for k := range q.streams {
 		s := &q.streams[k]
 		s.outcomes.Pending = s.QueuedRecords() + q.BlockedRecords(s)
-		if topics := q.outcome.OutcomesByTopic; s.index != recordstream.NoIndex {
+		topics := q.outcome.OutcomesByTopic
+		if s.index != recordstream.NoIndex {
 			topics[topicPosition(&s.offered)].AddScaled(s.outcomes, 1)
 		} else {
 			for position := range topics {

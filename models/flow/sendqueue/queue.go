@@ -184,7 +184,8 @@ func (q *Queue) exceedsLimit(x timespan.Span) bool {
 	for k := range q.streams {
 		s := &q.streams[k]
 		peak := s.offered.PeakRate(x.From, x.To)
-		if total += peak; slices.ContainsFunc(s.lanes, func(l writeLane) bool { return peak*l.width > l.maxRate }) {
+		total += peak
+		if slices.ContainsFunc(s.lanes, func(l writeLane) bool { return peak*l.width > l.maxRate }) {
 			return true
 		}
 	}

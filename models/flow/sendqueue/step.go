@@ -39,7 +39,8 @@ func (q *Queue) runStep(step timespan.Span) {
 	for k := range q.streams {
 		accepted += q.acceptRecords(&q.streams[k], step, created)
 	}
-	if isAtQuota := q.quota.EndStep(step, accepted); heldBefore > 0 || q.heldRecords() > 0 ||
+	isAtQuota := q.quota.EndStep(step, accepted)
+	if heldBefore > 0 || q.heldRecords() > 0 ||
 		accepted < offered-backlog.Epsilon {
 		q.outcome.BacklogTime += step.To.Sub(step.From)
 		if isAtQuota {
@@ -74,7 +75,8 @@ const exactBisectionSteps, coarseBisectionSteps = 30, 12
 func (q *Queue) admitRecords(step timespan.Span, offered float64) (created timespan.Span) {
 	waiting := q.blockedRecords + offered
 	created = timespan.Span{From: q.blockedSince, To: min(step.To, q.loadEnd)}
-	if q.isFull = !q.tryAdmit(step, waiting); !q.isFull {
+	q.isFull = !q.tryAdmit(step, waiting)
+	if !q.isFull {
 		q.blockedRecords, q.blockedSince = 0, step.To
 		return created
 	}
@@ -89,7 +91,8 @@ func (q *Queue) admitRecords(step timespan.Span, offered float64) (created times
 	q.tryAdmit(step, admitted)
 	oldest := step.To.Add(-min(q.spec.Config.MaxBlock, step.To.Sub(q.blockedSince)))
 	// blockedSince is rounded up, so a few more records may be blocked than were offered since then.
-	if q.blockedRecords = q.offeredRecords(oldest, step.To); oldest > q.blockedSince && q.blockedRecords < waiting-admitted {
+	q.blockedRecords = q.offeredRecords(oldest, step.To)
+	if oldest > q.blockedSince && q.blockedRecords < waiting-admitted {
 		q.outcome.addDropped(waiting-admitted-q.blockedRecords, step.To)
 	} else {
 		q.blockedRecords = waiting - admitted
@@ -126,7 +129,8 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		l := &s.lanes[i]
 		before := l.delay
 		accepted := q.advanceLane(s, l, step, created)
-		if s.acceptedInStep += accepted; !isMeasured {
+		s.acceptedInStep += accepted
+		if !isMeasured {
 			continue
 		}
 		if l.queued > 0 && !l.hasSampledAckGap {
@@ -161,7 +165,8 @@ func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span
 	} else {
 		l.expiringFor = 0
 	}
-	if l.delay = step.To.Sub(q.blockedSince); l.queued > 0 {
+	l.delay = step.To.Sub(q.blockedSince)
+	if l.queued > 0 {
 		inBuffer := min(c.DeliveryTimeout, step.To.Sub(l.buffered.oldest()))
 		// Apply the limits, because cohorts only approximate the times.
 		l.delay = inBuffer + min(c.MaxBlock, step.To.Sub(l.created.oldest())-inBuffer)

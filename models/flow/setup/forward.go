@@ -101,7 +101,8 @@ func (p *Scenario) PooledForwardingDepth() (deepest int) {
 		for _, t := range g.Topics {
 			depth = max(depth, depthByTopic[t])
 		}
-		if deepest = max(deepest, depth); g.Forward == nil {
+		deepest = max(deepest, depth)
+		if g.Forward == nil {
 			continue
 		}
 		if p.Spec.SharesNodePool(p.StandbyGroups.DeclaredIndex(i)) {

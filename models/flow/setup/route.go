@@ -61,7 +61,8 @@ func (p *Scenario) addProducerStreams(producer, topic int, part float64) {
 		}
 		s := p.NewStream(producer, t, part, p.Clients[producer].RateCurve)
 		s.SourceStreamIndex, s.ProducerClientIndex = primary, p.clientIndexFor(producer, p.Spec.Topics[t].Cluster)
-		if s.IsRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.IsRerouted {
+		s.IsRerouted = config.Standby != nil || len(periods) > 1 || t != topic
+		if s.IsRerouted {
 			for _, l := range periods {
 				if l.DestinationTopicIndex == t {
 					s.ActivePeriods = append(s.ActivePeriods, l.Span)

@@ -64,7 +64,8 @@ func TestTopicAtDoesNotDependOnTheCursor(t *testing.T) {
 	change := sim.Time(10 * time.Minute)
 	for _, cursor := range []sim.Time{0, change} {
 		run.Cluster.SetPlacementToTime(cursor)
-		if before, after := run.TopicAt(0, change-1).Partitions, run.TopicAt(0, change).Partitions; before != 2 || after != 6 {
+		before, after := run.TopicAt(0, change-1).Partitions, run.TopicAt(0, change).Partitions
+		if before != 2 || after != 6 {
 			t.Errorf("the topic has %d and then %d partitions, want 2 and 6", before, after)
 		}
 	}

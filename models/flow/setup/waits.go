@@ -52,7 +52,8 @@ func (run *Run) ProducersOf(metric string) (producers []int) {
 	_, labels := result.SplitMetricName(metric)
 	topic := slices.Index(tally.TopicLabels(run.Spec), labels)
 	for i := range run.Spec.Producers {
-		if p := &run.Spec.Producers[i]; labels == "" || labels == metricname.OfProducer(p.Name) || slices.Contains(p.TopicIndexes(), topic) {
+		p := &run.Spec.Producers[i]
+		if labels == "" || labels == metricname.OfProducer(p.Name) || slices.Contains(p.TopicIndexes(), topic) {
 			producers = append(producers, i)
 		}
 	}

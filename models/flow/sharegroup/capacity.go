@@ -147,7 +147,8 @@ func (c *capacityPlan) allocate(locks lockList, now sim.Time, canFetch func(memb
 func (c *capacityPlan) offer(maxPartitions int, canFetch func(member, p int32) bool) (hasOffers bool) {
 	for i := range c.members {
 		m, wanting := &c.members[i], 0.0
-		if m.offer = 0; m.spare <= backlog.Epsilon || len(m.partitions) > maxPartitions {
+		m.offer = 0
+		if m.spare <= backlog.Epsilon || len(m.partitions) > maxPartitions {
 			continue
 		}
 		for _, p := range m.partitions {

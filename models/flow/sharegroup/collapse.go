@@ -78,7 +78,8 @@ func (c *collapseTimer) nextCheck(now, loadEnd sim.Time) (next sim.Time, isDue b
 	if c.sample == nil || c.err != nil || now >= loadEnd {
 		return sim.Never, false
 	}
-	if isDue = now >= c.nextCheckAt; isDue {
+	isDue = now >= c.nextCheckAt
+	if isDue {
 		c.nextCheckAt = min(now.Add(collapseCheckInterval(now.Sub(0))), loadEnd)
 	}
 	return c.nextCheckAt, isDue
@@ -89,7 +90,8 @@ func (c *collapseTimer) nextCheck(now, loadEnd sim.Time) (next sim.Time, isDue b
 // for which backlogOf returns half of that backlog or more.
 func (c *collapseTimer) advance(now sim.Time, rate float64, backlogOf func(p int32) float64) ([]int32, time.Duration) {
 	var sample *impact.ShareCollapse
-	if sample, c.err = c.sample(now); c.err != nil || sample.Onsets == nil {
+	sample, c.err = c.sample(now)
+	if c.err != nil || sample.Onsets == nil {
 		return nil, 0
 	}
 	var collapsed []int32
@@ -99,7 +101,8 @@ func (c *collapseTimer) advance(now sim.Time, rate float64, backlogOf func(p int
 			continue
 		}
 		x := &c.partitions[p]
-		if x.elapsedFraction += interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds(); x.elapsedFraction >= 1 {
+		x.elapsedFraction += interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds()
+		if x.elapsedFraction >= 1 {
 			collapsed, *x = append(collapsed, p), collapseProgress{sampleIndex: x.sampleIndex + 1, extraTime: c.random.Exp()}
 		}
 	}

@@ -59,7 +59,8 @@ func (s *Group) CountBaselineRecords(baselines []baseline.Weighted) {
 // whole lock duration, but the batch of a write stall is repeated in full.
 func (s *Group) countExpiredLocks(p int32, length time.Duration) {
 	step, duration := &s.capacity.partitions[p], &s.expiryDurations[p]
-	if *duration += length; step.deliveriesPerRecord <= 1 {
+	*duration += length
+	if step.deliveriesPerRecord <= 1 {
 		*duration = 0
 	}
 	fraction := min(1, max(0, float64(*duration-s.spec.Config.Share.LockDuration)/float64(length)))

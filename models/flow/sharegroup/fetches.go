@@ -115,7 +115,8 @@ func (s *Group) advancePolls(p int32) {
 		}
 	}
 	isRepeated := step.deliveriesPerRecord > 1 // The fluid queue then serves a record after its first poll has ended.
-	if polls.processedRecords += step.delivered; polls.processedRecords >= polls.records || step.delivered == 0 || isRepeated {
+	polls.processedRecords += step.delivered
+	if polls.processedRecords >= polls.records || step.delivered == 0 || isRepeated {
 		polls.processedRecords = 0
 	}
 }

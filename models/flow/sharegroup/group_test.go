@@ -64,7 +64,8 @@ func TestPausedMemberStallsItsPartitionUntilItsLockExpires(t *testing.T) {
 	core.isFirstPaused = true
 	check("the lock is held", 30, 2000)
 	check("the lock has expired", 5, 500)
-	if group.OnMemberEvent(0, Resumes); core.duplicates != 10 {
+	group.OnMemberEvent(0, Resumes)
+	if core.duplicates != 10 {
 		t.Errorf("the resumed member repeats %g records, want its poll of 10", core.duplicates)
 	}
 }

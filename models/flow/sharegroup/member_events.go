@@ -109,7 +109,8 @@ func (s *Group) holdLocksDuring(stall timespan.Span, member, p int32) {
 		return
 	}
 	if s.drawIsProcessing(member, p) {
-		if s.addLock(noMember, p, sim.Never, stall.To); stall.To.Sub(now) > s.spec.Config.Share.LockDuration {
+		s.addLock(noMember, p, sim.Never, stall.To)
+		if stall.To.Sub(now) > s.spec.Config.Share.LockDuration {
 			s.redeliverPolls(p, 1, way.LockExpired)
 		}
 	} else if s.drawFetchSuccess(member, p) {
@@ -173,7 +174,8 @@ func drawStreamRate(spec *scenario.Spec, s *recordstream.Stream, partition int, 
 // locks have expired and another member has processed them.
 func (s *Group) releaseLocks(member int32, resumes bool) {
 	var expired lockList
-	if s.locks, expired = s.locks.release(member, s.core.Now()); resumes {
+	s.locks, expired = s.locks.release(member, s.core.Now())
+	if resumes {
 		for _, l := range expired {
 			s.addDuplicates(l.partition, l.records, way.LockExpired)
 		}

@@ -70,7 +70,8 @@ func TestPartitionCollapsesAtTheSampledTime(t *testing.T) {
 	for now := sim.Time(0); now < sim.Time(time.Minute); {
 		next, _ := timer.nextCheck(now, sim.Never)
 		collapsed, stall := timer.advance(now, 100, func(p int32) float64 { return 500 * float64(p) })
-		if now = next; collapsed == nil {
+		now = next
+		if collapsed == nil {
 			continue
 		}
 		if now != sim.Time(8*time.Second) || !slices.Equal(collapsed, []int32{0}) || stall != 10*time.Second {

@@ -92,7 +92,8 @@ func (s *Group) setDemand(p int32, seconds float64) {
 		return
 	}
 	waiting, arrivals := s.core.Demand(p)
-	if s.capacity.setDemand(p, waiting, arrivals); !s.capacity.hasWorkers(p) {
+	s.capacity.setDemand(p, waiting, arrivals)
+	if !s.capacity.hasWorkers(p) {
 		return
 	}
 	records := s.fetchSize(p)

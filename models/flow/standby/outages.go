@@ -110,7 +110,8 @@ func (st *Stage) RecoveringGroups(o *PrimaryOutage) (groups []int, from sim.Time
 		return all
 	}
 	if o.StandbyStream != setup.NoIndex {
-		if groups = groupsOf(o.StandbyStream); len(groups) > 0 {
+		groups = groupsOf(o.StandbyStream)
+		if len(groups) > 0 {
 			return groups, st.WritesResumeAt(o)
 		}
 	}

@@ -55,7 +55,8 @@ func (st *Stage) failOver(producer int, primary *producers.Buffer) {
 			periods = append(periods, timespan.Span{From: from, To: failbackTime(primary.Stalls(), x.To, standby.Back)})
 		}
 	}
-	if periods = timespan.Union(periods); len(periods) == 0 {
+	periods = timespan.Union(periods)
+	if len(periods) == 0 {
 		return
 	}
 	for k := range st.Streams {

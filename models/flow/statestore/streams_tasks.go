@@ -105,7 +105,8 @@ func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *
 		s.applyPlacement(t, &tasks[t], pods, now)
 	}
 	s.scheduleRestores(now)
-	if s.nextProbingRebalanceAt = sim.Never; probe && group.Config.ProbingInterval < sim.Never.Sub(now) {
+	s.nextProbingRebalanceAt = sim.Never
+	if probe && group.Config.ProbingInterval < sim.Never.Sub(now) {
 		s.nextProbingRebalanceAt = now.Add(group.Config.ProbingInterval)
 	}
 	return group.AssignToThreads(roster, tasks, s.spec.Protocol == scenario.Cooperative)

@@ -61,7 +61,8 @@ func TestPreferredLeaderReturnsAfterAnInterimLeader(t *testing.T) {
 	}
 	for i, want := range []kafka.BrokerID{preferred, follower, preferred} {
 		at := minutes(5 * i)
-		if c.AdvanceLeadersTo(at); c.LeaderAt(0, at) != want {
+		c.AdvanceLeadersTo(at)
+		if c.LeaderAt(0, at) != want {
 			t.Errorf("at %v, broker %d leads, want %d", at, c.LeaderAt(0, at), want)
 		}
 	}

@@ -45,7 +45,8 @@ func (st *Stage) recordTransactionStalls(stream int, h instanceHistory, share fl
 	for _, x := range h {
 		from, stalled, kind := x.stalledRecordsFrom, x.stalledFraction, effects.WaitsForCommit
 		if x.isAborted {
-			if kind = effects.FailsInTransaction; losesAll {
+			kind = effects.FailsInTransaction
+			if losesAll {
 				from, stalled = x.records.From, 1
 			}
 		}

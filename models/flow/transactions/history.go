@@ -61,7 +61,8 @@ func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages
 			continue
 		}
 		// The producer still has the records, so the group does not count them.
-		if outage.RecordsVisibleAt = x.sentAt; x.sentAt > runEnd {
+		outage.RecordsVisibleAt = x.sentAt
+		if x.sentAt > runEnd {
 			outage.ProducerExpiryCutoff = x.sentAt
 		}
 		if x.records.To <= x.sentAt {

@@ -61,7 +61,8 @@ func (t *instance) simulate() (list []delayedTransaction) {
 		for {
 			t.flush(&x, trigger)
 			t.end(&x)
-			if list, now = append(list, x), x.endedAt; now <= x.records.To {
+			list, now = append(list, x), x.endedAt
+			if now <= x.records.To {
 				break
 			}
 			x, trigger = delayedTransaction{
@@ -93,7 +94,8 @@ func (t *instance) nextStalledTransaction(now sim.Time) (x delayedTransaction, t
 		if from >= until {
 			continue
 		}
-		if needed := t.random.Exp(); t.meanStalledChoices(timespan.Span{From: from, To: until}, s.RecordFraction) > needed {
+		needed := t.random.Exp()
+		if t.meanStalledChoices(timespan.Span{From: from, To: until}, s.RecordFraction) > needed {
 			x.stalledAt, trigger = rounding.FirstTimeAbove(from, until, needed, func(at sim.Time) float64 {
 				return t.meanStalledChoices(timespan.Span{From: from, To: at}, s.RecordFraction)
 			}), s

@@ -30,7 +30,8 @@ func (st *Stage) flushRate(w *producers.Producer) float64 {
 func overflowPeriods(w *producers.Producer, instances []instanceHistory, flushRate float64, runEnd sim.Time) []timespan.Span {
 	var periods []timespan.Span
 	for _, x := range slices.Concat(instances...) {
-		if wasHeld := x.records.To <= x.sentAt; !wasHeld || x.sentAt > runEnd || w.Spec.Config.MaxBlock == scenario.Forever {
+		wasHeld := x.records.To <= x.sentAt
+		if !wasHeld || x.sentAt > runEnd || w.Spec.Config.MaxBlock == scenario.Forever {
 			continue
 		}
 		admitted := float64(w.Spec.Instances) * admittedAfterCommit(w, &x, flushRate)

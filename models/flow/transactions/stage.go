@@ -73,7 +73,8 @@ func (st *Stage) simulateTransactions(client int) (histories []instanceHistory) 
 	}
 	for _, m := range st.Incidents.TransactionOutages().Markers {
 		for _, i := range st.StreamIndexesByTopic[m.TopicIndex] {
-			if s, own := &st.Streams[i], m; s.ProducerClientIndex == client {
+			s, own := &st.Streams[i], m
+			if s.ProducerClientIndex == client {
 				own.PartitionFraction *= s.FractionOfProducerRate
 				t.markerOutages = append(t.markerOutages, own)
 			}

@@ -65,7 +65,8 @@ func (u *simulator) run() {
 		u.addLogsOfNewlyTieredTopics(from)
 		u.Cluster.SetPlacementToTime(from)
 		u.runStep(timespan.Span{From: from, To: to})
-		if from = to; to == change {
+		from = to
+		if to == change {
 			lastChange = to
 		}
 	}
@@ -127,7 +128,8 @@ func (u *simulator) collectDemands(at sim.Time, written []float64, seconds float
 			b, rate := &u.brokers[leader], written[p]/seconds
 			b.written, b.backlogBytes = b.written+rate, b.backlogBytes+u.backlog[p]
 			b.usualDiskReads += float64(rate * u.UploadDiskReadShares[t])
-			if u.backlog[p] += written[p]; isStoreDown || u.backlog[p] <= 0 {
+			u.backlog[p] += written[p]
+			if isStoreDown || u.backlog[p] <= 0 {
 				continue
 			}
 			segment := cmp.Or(topic.ClosedSegmentBytes(rate), float64(topic.Config.SegmentBytes))
@@ -154,7 +156,8 @@ func (u *simulator) runStep(step timespan.Span) {
 	for id := kafka.BrokerID(1); int(id) < len(u.brokers); id++ {
 		b := &u.brokers[id]
 		extra := u.extraUploadTraffic(id, step.From)
-		if granted[id] = b.written + extra.NetworkOut; math.Abs(extra.NetworkOut) >= 1 {
+		granted[id] = b.written + extra.NetworkOut
+		if math.Abs(extra.NetworkOut) >= 1 {
 			change.Brokers, change.TrafficByBroker = append(change.Brokers, id), append(change.TrafficByBroker, extra)
 		}
 	}
@@ -164,7 +167,8 @@ func (u *simulator) runStep(step timespan.Span) {
 			u.backlog[d.partition] = 0
 		}
 	}
-	if u.recordSample(step.To); len(change.Brokers) > 0 {
+	u.recordSample(step.To)
+	if len(change.Brokers) > 0 {
 		u.history.loads = append(u.history.loads, change)
 	}
 }

@@ -30,7 +30,8 @@ type LogSizeFunc func(at sim.Time) []float64
 // Simulate computes the upload backlog through the run, given the broker faults and reassignments that are
 // known so far. It calls logSizes only for a topic that becomes tiered during the run.
 func (st *Stage) Simulate(logSizes LogSizeFunc) {
-	if st.history = (History{}); !st.HasTieredStorage {
+	st.history = (History{})
+	if !st.HasTieredStorage {
 		return
 	}
 	u := simulator{

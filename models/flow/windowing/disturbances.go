@@ -79,7 +79,8 @@ func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, posi
 	if x.Kind == effects.WaitsForCommit || x.Kind == effects.FailsInTransaction { // Transactions stall whole instances, which serve all sessions.
 		lost.SessionShare, lost.RecordShare = 1, lost.SessionShare
 	}
-	if timeout := path[0].Config.DeliveryTimeout; x.Kind.Fails() {
+	timeout := path[0].Config.DeliveryTimeout
+	if x.Kind.Fails() {
 		lost.To = x.StallsNewRecordsUntil
 	} else if x.Kind == effects.WaitsInBuffer && timeout != scenario.Forever {
 		lost.To = max(x.From, min(x.StallsNewRecordsUntil, min(x.To, last).Add(-timeout)))

@@ -61,7 +61,8 @@ func TestForwardedBacklogIsLateOnlyIfOvertaken(t *testing.T) {
 	for isOvertaken, want := range map[bool]sim.Time{true: second(125), false: second(50)} {
 		period := forwardingPeriod{samples: samples, input: &s.Streams[0]}
 		period.prepare(func(sim.Time) bool { return isOvertaken })
-		if got := period.streamTime(second(50), second(3600)); !flowtest.IsNear(got.Sub(0), want.Sub(0), time.Microsecond) {
+		got := period.streamTime(second(50), second(3600))
+		if !flowtest.IsNear(got.Sub(0), want.Sub(0), time.Microsecond) {
 			t.Errorf("overtaken: %t: the stream time is %v, want %v", isOvertaken, got.Sub(0), want.Sub(0))
 		}
 	}

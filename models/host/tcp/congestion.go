@@ -66,7 +66,8 @@ func (w *congestionWindow) reduce(inFlight, delivered int, isProgressing bool) {
 	w.deliveredInRecovery += delivered
 	allowed := (w.threshold*w.deliveredInRecovery+w.formerSize-1)/w.formerSize - w.sentInRecovery
 	if inFlight <= w.threshold {
-		if allowed = max(w.deliveredInRecovery-w.sentInRecovery, delivered); isProgressing {
+		allowed = max(w.deliveredInRecovery-w.sentInRecovery, delivered)
+		if isProgressing {
 			allowed++
 		}
 		allowed = min(allowed, w.threshold-inFlight)

@@ -113,7 +113,8 @@ func New(path Path, isOpen bool, random *rng.Stream) *Connection {
 // window bytes in flight. Write returns the value that Delivered has once the last byte has arrived.
 func (c *Connection) Write(from Side, at sim.Time, bytes, window int64) (end int64) {
 	e := &c.ends[from]
-	if at = max(at, c.now); len(e.writes.items) > 0 {
+	at = max(at, c.now)
+	if len(e.writes.items) > 0 {
 		at = max(at, e.writes.items[len(e.writes.items)-1].at)
 	}
 	if !c.isOpen {
@@ -139,7 +140,8 @@ func (c *Connection) NextEventAt() sim.Time {
 func (c *Connection) Advance(to sim.Time, path Path) {
 	c.path = path
 	for at := c.NextEventAt(); at <= to; at = c.NextEventAt() {
-		switch c.now = at; {
+		c.now = at
+		switch {
 		case !c.isOpen:
 			c.sendSYN()
 		case c.ends[Client].nextEventAt() <= at:
@@ -153,7 +155,8 @@ func (c *Connection) Advance(to sim.Time, path Path) {
 // sendSYN makes one attempt at the handshake, in which both the SYN and its answer must arrive.
 func (c *Connection) sendSYN() {
 	hasSYNArrived := !c.isPacketLost()
-	if c.isOpen = hasSYNArrived && !c.isPacketLost(); c.isOpen {
+	c.isOpen = hasSYNArrived && !c.isPacketLost()
+	if c.isOpen {
 		c.now = c.now.Add(2 * c.path.Delay)
 		return
 	}

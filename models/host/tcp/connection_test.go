@@ -21,7 +21,8 @@ const window = 98304
 // transfer writes a message and returns when it has arrived, or sim.Never if that is after limit.
 func transfer(c *tcp.Connection, path tcp.Path, from tcp.Side, at, limit sim.Time, bytes int64) sim.Time {
 	for end := c.Write(from, at, bytes, window); c.Delivered(from) < end; c.Advance(at, path) {
-		if at = c.NextEventAt(); at > limit {
+		at = c.NextEventAt()
+		if at > limit {
 			return sim.Never
 		}
 	}

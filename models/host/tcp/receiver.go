@@ -68,7 +68,8 @@ func (e *endpoint) receiveSegment(p *packet) (needsAck bool) {
 // the case around a gap, for every second full segment, and for the end of a message to a process that does not
 // answer quickly (__tcp_ack_snd_check, tcp_cleanup_rbuf).
 func (e *endpoint) needsImmediateAck(bytes int64, hadGap bool) bool {
-	if e.unackedBytes += bytes; bytes > 0 {
+	e.unackedBytes += bytes
+	if bytes > 0 {
 		e.acksOfGap = 0
 	}
 	switch {

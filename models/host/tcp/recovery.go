@@ -93,7 +93,8 @@ func (e *endpoint) onTimer() {
 	case probeTimer:
 		e.sendProbe()
 	case reorderTimer: // tcp_rack_reo_timeout
-		if e.restartRetransmitTimer(); e.markLostSegments() > 0 && e.phase == noRecovery {
+		e.restartRetransmitTimer()
+		if e.markLostSegments() > 0 && e.phase == noRecovery {
 			e.beginFastRecovery()
 			e.window.reduce(e.counts[inFlight], 1, false)
 		}
@@ -106,7 +107,8 @@ func (e *endpoint) onTimer() {
 // sendProbe sends a new segment, or else the last one again, unless an earlier probe is unresolved (tcp_send_loss_probe).
 func (e *endpoint) sendProbe() {
 	if e.probeEnd == noSegment {
-		if e.isProbeResend = !e.canSendNewSegment(); e.isProbeResend {
+		e.isProbeResend = !e.canSendNewSegment()
+		if e.isProbeResend {
 			e.retransmit(e.next() - 1)
 		} else {
 			e.sendNewSegment()

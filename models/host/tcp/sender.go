@@ -119,7 +119,8 @@ func (e *endpoint) sendNewSegment() {
 
 func (e *endpoint) retransmit(number int) {
 	x := e.segment(number)
-	if x.wasResent = true; x.state == lost {
+	x.wasResent = true
+	if x.state == lost {
 		e.setState(x, inFlight)
 	}
 	e.firstResentAt, e.unconfirmedResends = min(e.firstResentAt, e.now), e.unconfirmedResends+1
@@ -181,7 +182,8 @@ func (e *endpoint) markDelivered(a *acknowledgement) (outcome ackOutcome) {
 		if x.wasResent {
 			continue
 		}
-		if outcome.hasOriginalAcked = outcome.hasOriginalAcked || number < e.recoveryEnd; number < a.expected {
+		outcome.hasOriginalAcked = outcome.hasOriginalAcked || number < e.recoveryEnd
+		if number < a.expected {
 			cumulative = min(cumulative, x.sentAt)
 		} else {
 			selective = min(selective, x.sentAt)

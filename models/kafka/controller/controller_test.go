@@ -53,7 +53,8 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 	leaving := c.broker(6)
 	for leaderCount, want := range []controlState{stateShutdownNow, stateControlledShutdown} {
 		leaving.leaderCount = int32(leaderCount)
-		if got := c.nextControlState(leaving.controlState(), leaving, HeartbeatRequest{WantShutdown: true}); got != want {
+		got := c.nextControlState(leaving.controlState(), leaving, HeartbeatRequest{WantShutdown: true})
+		if got != want {
 			t.Errorf("leading %d: state %d, want %d", leaderCount, got, want)
 		}
 	}
@@ -236,10 +237,12 @@ func (f *controllerFuzzer) replayChanges(out []kafka.MetadataChange) {
 			if next.PartitionEpoch != old.PartitionEpoch+1 {
 				f.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
 			}
-			if bumped := next.LeaderEpoch == old.LeaderEpoch+1; bumped != (next.Leader != old.Leader) || !bumped && next.LeaderEpoch != old.LeaderEpoch {
+			bumped := next.LeaderEpoch == old.LeaderEpoch+1
+			if bumped != (next.Leader != old.Leader) || !bumped && next.LeaderEpoch != old.LeaderEpoch {
 				f.t.Fatalf("leader %d in epoch %d after %d in %d", next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
 			}
-			if elected := next.Leader != old.Leader && next.Leader != kafka.NoReplica; elected != (change.Election != kafka.NoElection) {
+			elected := next.Leader != old.Leader && next.Leader != kafka.NoReplica
+			if elected != (change.Election != kafka.NoElection) {
 				f.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
 			}
 			unclean := change.Election == kafka.UncleanElection || change.Election == kafka.LastKnownLeaderElection

@@ -19,7 +19,8 @@ func TestKafka3FencesWhenTheSessionExpires(t *testing.T) {
 	c.Heartbeat(sim.Time(time.Second), HeartbeatRequest{Broker: 1, Epoch: 1}, nil)
 	c.Heartbeat(sim.Time(2*time.Second), HeartbeatRequest{Broker: 2, Epoch: 2}, nil)
 	at := c.NextStaleBrokerCheck(sim.Time(3*time.Second), false)
-	if fenced, _ := c.FenceOneStaleBroker(at, nil); fenced != 1 || time.Duration(at).Round(time.Millisecond) != 10*time.Second {
+	fenced, _ := c.FenceOneStaleBroker(at, nil)
+	if fenced != 1 || time.Duration(at).Round(time.Millisecond) != 10*time.Second {
 		t.Errorf("the check at %v fences broker %d, want broker 1 at 10 s", at, fenced)
 	}
 }

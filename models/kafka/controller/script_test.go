@@ -80,7 +80,8 @@ func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData)
 	case "assign-directory":
 		b := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0))
 		var ok bool
-		if ok, out = s.controller.AssignDirectory(b, s.controller.Broker(b).Epoch, nil); !ok {
+		ok, out = s.controller.AssignDirectory(b, s.controller.Broker(b).Epoch, nil)
+		if !ok {
 			return "STALE_BROKER_EPOCH\n"
 		}
 	case "config":

@@ -16,7 +16,8 @@ func assignShared(members []MemberSubscription, topics, known []PartitionCount) 
 	total, memberCounts := sharing*len(partitions), make([]int, partitions[len(partitions)-1]+1)
 	assignIfRoom := func(member int, p int32) {
 		quota := (total*(member+1)+n-1)/n - (total*member+n-1)/n
-		if own := &lists[member]; len(*own) < quota && memberCounts[p] < sharing && (sharing == 1 || !slices.Contains(*own, p)) {
+		own := &lists[member]
+		if len(*own) < quota && memberCounts[p] < sharing && (sharing == 1 || !slices.Contains(*own, p)) {
 			*own = append(*own, p)
 			memberCounts[p]++
 		}

@@ -134,7 +134,8 @@ func (p *taskPlacer) countCaughtUpReplicas(task int) (n int) {
 // instance has caught up or no other instance is ahead of it.
 func (p *taskPlacer) findMoreCaughtUpInstance(task, intended int, eligible func(TaskReplica) bool) int {
 	minLag := p.LagWithoutLocalState
-	if i := slices.IndexFunc(p.ReplicasByTask[task], func(r TaskReplica) bool { return r.InstanceIndex == intended }); i >= 0 {
+	i := slices.IndexFunc(p.ReplicasByTask[task], func(r TaskReplica) bool { return r.InstanceIndex == intended })
+	if i >= 0 {
 		minLag = p.ReplicasByTask[task][i].ChangelogLag
 	}
 	if minLag <= p.Config.AcceptableLag {
@@ -239,7 +240,8 @@ func (s *StreamsGroup) AssignToThreads(roster *GroupMemberList, tasks []TaskPlac
 		}
 		for _, t := range rest {
 			owner := slices.MinFunc(threads, func(a, b OwnerIndex) int { return cmp.Compare(counts[a], counts[b]) })
-			if counts[owner]++; !cooperative || current[t] == NoOwner || current[t] == owner {
+			counts[owner]++
+			if !cooperative || current[t] == NoOwner || current[t] == owner {
 				plan.OwnerByPartition[t] = owner
 			}
 		}

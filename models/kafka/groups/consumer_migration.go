@@ -87,7 +87,8 @@ func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) [
 	if i < 0 {
 		r.Generation = 0
 		var err GroupError
-		if i, _, err = c.getOrAddMember(r); err != NoGroupError {
+		i, _, err = c.getOrAddMember(r)
+		if err != NoGroupError {
 			return append(out, newResponse(r, err))
 		}
 	}

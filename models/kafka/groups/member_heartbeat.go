@@ -39,7 +39,8 @@ func (m *Member) canHeartbeat() bool {
 // HoldHeartbeats stops or resumes the heartbeats of a client that has no thread for them. Meanwhile, the member notices
 // no timeout.
 func (m *Member) HoldHeartbeats(now sim.Time, isHeld bool, out []MemberEffect) []MemberEffect {
-	if m.holdsHeartbeats = isHeld; isHeld || !m.isRunning() {
+	m.holdsHeartbeats = isHeld
+	if isHeld || !m.isRunning() {
 		return out
 	}
 	m.sessionDeadline = now.Add(m.cfg.SessionTimeout)

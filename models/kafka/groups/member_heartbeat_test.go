@@ -36,7 +36,8 @@ func TestJavaMemberLimitsUnansweredHeartbeats(t *testing.T) {
 		t.Fatalf("%d heartbeats without a response, want 100", len(sent))
 	}
 	member.OnResponse(now, groups.GroupResponse{Kind: groups.GroupHeartbeat, Key: sent[0].Key, Sequence: sent[0].Sequence}, nil)
-	if sent = heartbeatsInOneSecond(); len(sent) != 1 {
+	sent = heartbeatsInOneSecond()
+	if len(sent) != 1 {
 		t.Errorf("%d heartbeats after one response, want 1", len(sent))
 	}
 }

@@ -309,7 +309,8 @@ func (s *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
 				s.sendResponse(e.Response)
 				break
 			}
-			if r := e.Response; s.recordWriteError != groups.NoGroupError {
+			r := e.Response
+			if s.recordWriteError != groups.NoGroupError {
 				r.Error = s.recordWriteError
 				s.sendResponse(r)
 				break

@@ -88,7 +88,8 @@ func (p *Producer) SendRecord(now sim.Time, r Record, out []Effect) (placed Reco
 		return RecordRejected, NoBatch, NoRecord, append(out, Effect{Kind: RecordDropped, RecordID: r.ID, Outcome: reason})
 	}
 	if p.waitingRecords.length == 0 && p.canAppend() {
-		if batch, previous = p.steps.appendRecord(p, now, r); batch != NoBatch {
+		batch, previous = p.steps.appendRecord(p, now, r)
+		if batch != NoBatch {
 			if p.acc.hasBrokersToDrain || p.acc.batches[batch].RecordCount == 1 {
 				out = p.runDueActions(now, out)
 			}
@@ -189,7 +190,8 @@ func (p *Producer) appendRecordToBufferJava(now sim.Time, r Record) (BatchID, in
 			continue
 		}
 		if tail != NoBatch && p.acc.batches[tail].flags&batchClosed == 0 {
-			if batch := &p.acc.batches[tail]; p.acc.estimateBatchSize(batch.uncompressedBytes)+r.Size <= batch.reservedMemory {
+			batch := &p.acc.batches[tail]
+			if p.acc.estimateBatchSize(batch.uncompressedBytes)+r.Size <= batch.reservedMemory {
 				return p.appendRecordJava(now, tail, r, keyed)
 			}
 			p.acc.batches[tail].flags |= batchClosed

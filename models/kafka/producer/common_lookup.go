@@ -111,7 +111,8 @@ func (p *Producer) endLookup(now sim.Time, isRejected bool, out []Effect) []Effe
 		if hasGivenUp && q.queue.head != NoBatch && (q.leader == kafka.NoBroker || isRejected && q.awaitingMetadata) {
 			out = p.giveUpPartition(now, q, out)
 		}
-		if head := q.queue.head; q.awaitingMetadata {
+		head := q.queue.head
+		if q.awaitingMetadata {
 			q.awaitingMetadata = false
 			if head != NoBatch {
 				p.acc.batches[head].retryAt = now.Add(p.acc.batches[head].backoff)

@@ -218,7 +218,8 @@ func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect)
 func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 	for id := range p.connections.timedBrokers.members {
 		b := &p.connections.brokers[id]
-		if head := b.oldestRequestIndex; b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
+		head := b.oldestRequestIndex
+		if b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
 			continue
 		}
 		switch {

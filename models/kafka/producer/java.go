@@ -42,7 +42,8 @@ func (p *Producer) handleResponseJava(now sim.Time, _ kafka.BrokerID, first Batc
 
 // applyLeaderHint adopts a newer leader that an error response names (KIP-951).
 func (a *accumulator) applyLeaderHint(partition int32, r *BatchResult) {
-	if q := &a.partitions[partition]; r.Error == ProduceNotLeader && r.CurrentLeader != kafka.NoBroker && r.CurrentLeaderEpoch > q.leaderEpoch {
+	q := &a.partitions[partition]
+	if r.Error == ProduceNotLeader && r.CurrentLeader != kafka.NoBroker && r.CurrentLeaderEpoch > q.leaderEpoch {
 		q.leaderEpoch = r.CurrentLeaderEpoch
 		a.setLeader(partition, r.CurrentLeader)
 	}

@@ -39,7 +39,8 @@ func (p *Producer) appendRecordLibrdkafka(now sim.Time, r Record) (BatchID, int3
 		id = p.acc.newBatch(now, partition)
 	}
 	previous := p.acc.appendAndReserve(now, id, r)
-	if b := &p.acc.batches[id]; int(b.RecordCount) >= c.Librdkafka.BatchRecords || b.uncompressedBytes >= c.BatchSize {
+	b := &p.acc.batches[id]
+	if int(b.RecordCount) >= c.Librdkafka.BatchRecords || b.uncompressedBytes >= c.BatchSize {
 		b.flags |= batchClosed
 		p.acc.stopLinger(id)
 		p.acc.updateReadiness(now, partition)
@@ -63,8 +64,11 @@ func (p *partitionPicker) stickyPartitionLibrdkafka() int32 {
 	s.expiresAt = p.now.Add(p.config.Librdkafka.StickyLinger)
 	if p.partitioner != scenario.DefaultPartitioner {
 		s.partition = p.pickPartitionJava() // uniform among the preferred partitions
-	} else if s.partition = int32(p.rng.IntN(p.knownPartitionCount)); !p.isWritable(s.partition) {
+	} else {
 		s.partition = int32(p.rng.IntN(p.knownPartitionCount))
+		if !p.isWritable(s.partition) {
+			s.partition = int32(p.rng.IntN(p.knownPartitionCount))
+		}
 	}
 	return s.partition
 }
@@ -182,7 +186,8 @@ func (p *Producer) applyMetadataLibrdkafka(now sim.Time, partitions []PartitionM
 			out = p.dropConnection(now, kafka.BrokerID(id), ProduceNetworkError, out)
 		}
 		b.reconnectBackoff, b.backoffUntil = ReconnectBackoff{}, 0
-		if led := p.acc.partitionsLedBy(kafka.BrokerID(id)); ForgetsNewLeader(&p.rng) {
+		led := p.acc.partitionsLedBy(kafka.BrokerID(id))
+		if ForgetsNewLeader(&p.rng) {
 			for partition := led.nextCommonMember(led, 0); partition >= 0; partition = led.nextCommonMember(led, partition+1) {
 				forgotten = append(forgotten, partition)
 			}
@@ -213,7 +218,8 @@ func (p *Producer) scanLibrdkafka(now sim.Time, out []Effect) []Effect {
 		}
 		id = next
 	}
-	if first := p.acc.leaderlessPartitions.nextCommonMember(p.acc.allPartitions, 0); first >= 0 && int(first) < p.knownPartitionCount {
+	first := p.acc.leaderlessPartitions.nextCommonMember(p.acc.allPartitions, 0)
+	if first >= 0 && int(first) < p.knownPartitionCount {
 		p.metadata.needsUpdate = true
 	}
 	for id := range p.connections.brokers {

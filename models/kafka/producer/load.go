@@ -320,7 +320,8 @@ func (p *Producer) abandonLoad(now sim.Time, outcome DeliveryOutcome, out []Effe
 		out = p.endRun(now, l.streams[i].batch, out)
 	}
 	l.blockedAt, l.dropOutcome = min(l.blockedAt, now), outcome
-	if l.blockAllStreams(); wasBlocked {
+	l.blockAllStreams()
+	if wasBlocked {
 		out = p.discardBlockedRecords(now, out)
 	}
 	return out

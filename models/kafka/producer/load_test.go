@@ -78,7 +78,8 @@ func (d *loadDriver) apply(t *testing.T, effects []Effect) {
 		case RecordDropped:
 			d.dropped[e.Outcome]++
 		case RangeCreated:
-			if d.reported[e.Batch] += e.Records.Count; e.Batch == NoBatch {
+			d.reported[e.Batch] += e.Records.Count
+			if e.Batch == NoBatch {
 				d.dropped[e.Outcome] += e.Records.Count
 			}
 		case RecordAdmitted, SplitBatchCreated, DisconnectFrom, BatchOpened, BatchMoved:

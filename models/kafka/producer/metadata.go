@@ -67,7 +67,8 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	}
 	node := kafka.NoBroker
 	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata {
-		if node, out = p.chooseMetadataNode(now, out); m.awaitingConnection {
+		node, out = p.chooseMetadataNode(now, out)
+		if m.awaitingConnection {
 			return out
 		}
 	}

@@ -92,7 +92,8 @@ func (p *partitionPicker) pickPartitionJava() int32 {
 		if adaptive {
 			weight = longest + 1 - int(p.acc.partitions[partition].queuedBatchCount)
 		}
-		if drawn -= weight; drawn < 0 {
+		drawn -= weight
+		if drawn < 0 {
 			return int32(partition)
 		}
 	}
@@ -187,7 +188,8 @@ func (p *partitionPicker) pickPartitionKgo() int32 {
 			continue
 		}
 		last = int32(partition)
-		if drawn -= 1 / float64(p.acc.partitions[partition].bufferedRecordCount+1); drawn <= 0 {
+		drawn -= 1 / float64(p.acc.partitions[partition].bufferedRecordCount+1)
+		if drawn <= 0 {
 			break
 		}
 	}

@@ -94,7 +94,8 @@ func TestIndexSet(t *testing.T) {
 	}
 	i := int32(-1)
 	for _, want := range members {
-		if i = s.nextCommonMember(all, i+1); i != want || !s.has(i) {
+		i = s.nextCommonMember(all, i+1)
+		if i != want || !s.has(i) {
 			t.Errorf("next member is %d, want %d", i, want)
 		}
 	}

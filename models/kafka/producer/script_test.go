@@ -243,7 +243,8 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 			status = "waiting"
 		case RecordRejected:
 		}
-		if last := len(runs) - 1; last >= 0 && runs[last].status == status && len(withoutWakeUps(runs[last].effects)) == 0 {
+		last := len(runs) - 1
+		if last >= 0 && runs[last].status == status && len(withoutWakeUps(runs[last].effects)) == 0 {
 			runs[last].last = s.nextRecordID
 			runs[last].effects = append(runs[last].effects, effects...)
 		} else {

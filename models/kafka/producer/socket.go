@@ -39,7 +39,8 @@ func (p *Producer) writeToSocket(now sim.Time, b *brokerConnection, bytes unit.B
 	if p.rules.KeepsSilentConnection { // The client queues the bytes in its own memory, without a limit.
 		return
 	}
-	if b.unreadBytes += bytes + requestHeaderBytes; p.isSocketFull(b) {
+	b.unreadBytes += bytes + requestHeaderBytes
+	if p.isSocketFull(b) {
 		b.writeDeadline = now.Add(p.config.RequestTimeout).Add(p.config.RequestOverhead)
 	}
 }
@@ -49,7 +50,8 @@ func (p *Producer) writeToSocket(now sim.Time, b *brokerConnection, bytes unit.B
 func (p *Producer) OnRequestRead(now sim.Time, id kafka.BrokerID, bytes unit.Bytes, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
 	wasFull := p.isSocketFull(b)
-	if b.unreadBytes = max(0, b.unreadBytes-bytes-requestHeaderBytes); !wasFull || p.isSocketFull(b) {
+	b.unreadBytes = max(0, b.unreadBytes-bytes-requestHeaderBytes)
+	if !wasFull || p.isSocketFull(b) {
 		return out
 	}
 	b.writeDeadline = sim.Never

@@ -33,7 +33,8 @@ func (r *sampledRate) addValue(now sim.Time, w windowConfig, amount float64) {
 	case len(r.samples) == 0:
 		r.samples = append(r.samples, windowSample{startedAt: now})
 	case now.Sub(r.samples[r.currentSampleIndex].startedAt) >= w.windowLength:
-		if r.currentSampleIndex = (r.currentSampleIndex + 1) % (w.windowCount + 1); r.currentSampleIndex == len(r.samples) {
+		r.currentSampleIndex = (r.currentSampleIndex + 1) % (w.windowCount + 1)
+		if r.currentSampleIndex == len(r.samples) {
 			r.samples = append(r.samples, windowSample{})
 		}
 		r.samples[r.currentSampleIndex] = windowSample{startedAt: now}

@@ -57,7 +57,8 @@ func TestProducerStatesAreIndependent(t *testing.T) {
 		s.GetOrCreate(id).AddBatch(0, 0, int32(id), kafka.Offset(at))
 	}
 	for at, id := range []int64{7, 2, 9, 4} {
-		if verdict, offset := s.GetOrCreate(id).CheckSequence(0, 0, int32(id)); verdict != DedupDuplicate || offset != kafka.Offset(at) {
+		verdict, offset := s.GetOrCreate(id).CheckSequence(0, 0, int32(id))
+		if verdict != DedupDuplicate || offset != kafka.Offset(at) {
 			t.Errorf("the batch of producer %d again: verdict %d at %d, want a duplicate of the one at %d", id, verdict, offset, at)
 		}
 	}

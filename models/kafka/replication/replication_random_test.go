@@ -107,7 +107,8 @@ func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 				if verdict == FetchInRange {
 					break
 				}
-				if rounds++; rounds > int(epoch)+2 {
+				rounds++
+				if rounds > int(epoch)+2 {
 					t.Fatalf("no end of truncations: %s after %s", f.format(), leader.format())
 				}
 			}
@@ -208,7 +209,8 @@ func TestCommittedRecordsSurviveCleanElections(t *testing.T) {
 			if c.performRandomAction() {
 				elections++
 			}
-			if lead := c.logs[c.leader.OwnReplicaIndex].recordEpochs; len(lead) < len(c.committedRecordEpochs) || !slices.Equal(lead[:len(c.committedRecordEpochs)], c.committedRecordEpochs) {
+			lead := c.logs[c.leader.OwnReplicaIndex].recordEpochs
+			if len(lead) < len(c.committedRecordEpochs) || !slices.Equal(lead[:len(c.committedRecordEpochs)], c.committedRecordEpochs) {
 				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.OwnReplicaIndex, c.logs[c.leader.OwnReplicaIndex].format(), c.committedRecordEpochs)
 			}
 		}

@@ -212,7 +212,8 @@ func (p *Partition) advanceStart() {
 		n++
 	}
 	p.start, p.finishedCount, p.settledCount = p.start+kafka.Offset(n), p.finishedCount-n, p.settledCount-n
-	if p.window = p.window[n:]; len(p.window) == 0 {
+	p.window = p.window[n:]
+	if len(p.window) == 0 {
 		p.window = p.memory[:0]
 	}
 }

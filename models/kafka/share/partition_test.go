@@ -44,7 +44,8 @@ func TestAcquireModeDecidesWhetherBatchesAreSplit(t *testing.T) {
 	for recordLimit, want := range map[bool]int{false: 40, true: 25} {
 		p := newDefaultPartition()
 		p.config.RecordLimit = recordLimit
-		if first, second := acquire(p, 1, 25), acquire(p, 2, 25); len(first) != want || len(second) != want || second[0] != kafka.Offset(want) {
+		first, second := acquire(p, 1, 25), acquire(p, 2, 25)
+		if len(first) != want || len(second) != want || second[0] != kafka.Offset(want) {
 			t.Errorf("record_limit %v: acquired %v and %v, want %d each", recordLimit, first, second, want)
 		}
 	}
@@ -64,7 +65,8 @@ func TestOneUnfinishedBatchBlocksTheWindowUntilItsLockExpires(t *testing.T) {
 	if !slices.Equal(again, held) || acknowledge(p, 1, held, false, true) {
 		t.Errorf("delivered %v again; want %v, which the first member must not acknowledge", again, held)
 	}
-	if acknowledge(p, 2, again, false, true); p.StartOffset() != 2000 {
+	acknowledge(p, 2, again, false, true)
+	if p.StartOffset() != 2000 {
 		t.Errorf("the start offset is %d, want 2000", p.StartOffset())
 	}
 }
@@ -103,7 +105,8 @@ func TestRandomOperationsKeepTheDeliveryRules(t *testing.T) {
 			}
 			held[m] = acquire(p, m, 1+random.IntN(90))
 			for _, o := range held[m] {
-				if deliveries[o]++; isTaken[o] || deliveries[o] > 5 || o >= p.StartOffset()+220 {
+				deliveries[o]++
+				if isTaken[o] || deliveries[o] > 5 || o >= p.StartOffset()+220 {
 					t.Fatalf("seed %d: delivery %d of offset %d with start offset %d", seed, deliveries[o], o, p.StartOffset())
 				}
 				isTaken[o] = true

@@ -43,7 +43,8 @@ func (l ReadLoad) UsefulFraction(cluster *scenario.Cluster) float64 {
 		i, ready, pause := slices.Index(nextFetch, now), now.Add(FailedReadTime(&c)), time.Duration(0)
 		for p := i; p < l.Reads; p += l.Fetches {
 			at, outcome := readers.Read(now, &c, SegmentID{kafka.PartitionID(p), kafka.Offset(positions[p] / l.ReadsPerSegment)}, l.ReadBytes)
-			if ready = max(ready, at); outcome == ReadSucceeded {
+			ready = max(ready, at)
+			if outcome == ReadSucceeded {
 				positions[p], pause = positions[p]+1, pause+l.PausePerRead
 				if now >= sim.Time(warmupRounds*round) {
 					delivered += float64(l.ReadBytes)

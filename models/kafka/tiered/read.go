@@ -67,7 +67,8 @@ func (r *Readers) Read(now sim.Time, c *scenario.Cluster, segment SegmentID, byt
 		if len(r.queuedUntil) >= config.MaxPendingReads {
 			return now, ReadRejected
 		}
-		if r.queuedUntil = append(r.queuedUntil, min(start, deadline)); start >= deadline {
+		r.queuedUntil = append(r.queuedUntil, min(start, deadline))
+		if start >= deadline {
 			return deadline, ReadTimedOut
 		}
 	}
@@ -79,7 +80,8 @@ func (r *Readers) Read(now sim.Time, c *scenario.Cluster, segment SegmentID, byt
 		r.hasIndexes[segment], end = true, end.Add(indexRequests*c.ObjectStore.Latency)
 	}
 	r.busyUntil[slices.Index(r.busyUntil, start)] = end
-	if r.traffic.RecordBytes(now, bytes); end > deadline {
+	r.traffic.RecordBytes(now, bytes)
+	if end > deadline {
 		return deadline, ReadTimedOut
 	}
 	return end, ReadSucceeded

@@ -92,7 +92,8 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 		return outcome{limit: s.resourceLimit("disk throughput", plan.DiskThroughput.DescribeCapacity(disk)), carried: load * (1 - worst) * disk / busiest}
 	}
 	for _, r := range []string{"CPU", "network", "disk"} {
-		if u := set.MeanOrZero(metricname.BrokerUtilization + metricname.OfResource(strings.ToLower(r))); !o.hasPassed() && u >= saturatedUtilization {
+		u := set.MeanOrZero(metricname.BrokerUtilization + metricname.OfResource(strings.ToLower(r)))
+		if !o.hasPassed() && u >= saturatedUtilization {
 			return outcome{limit: s.resourceLimit("broker "+r, fmt.Sprintf("Just above the ceiling, it is %.0f %% busy on the busiest broker.", 100*min(1, u))), carried: o.carried}
 		}
 	}
@@ -103,7 +104,8 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 func diskWrites(spec *scenario.Spec, set *result.Set) (busiest, total float64) {
 	for _, b := range spec.Clusters[0].Brokers {
 		rate := set.MeanOrZero(metricname.DiskWrite + metricname.OfBroker(b.ID))
-		if busiest, total = max(busiest, rate), total+rate; b.Hardware.DiskShared {
+		busiest, total = max(busiest, rate), total+rate
+		if b.Hardware.DiskShared {
 			busiest = total
 		}
 	}

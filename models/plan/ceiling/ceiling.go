@@ -103,14 +103,16 @@ func (s *Search) Run() (r Result, err error) {
 	err = b.narrow(first, s.tryThroughput)
 	r.TestsScenario = s.needsWholeScenario()
 	if try := s.remainingTest(b.passed); try != nil {
-		if first, b.passed = b.passed, 0; err == nil {
+		first, b.passed = b.passed, 0
+		if err == nil {
 			err = b.narrow(first, try)
 		}
 	}
 	r.Factor, r.FailedFactor, r.Limit, r.Objectives = b.passed, b.failed, b.failure.limit, b.objectives
 	r.IsFound, r.UsesFlowModel = err == nil, b.passed > 0 && s.modelFor(b.passed) != modelname.Batch
 	if err == nil && b.failure.stage != noStage && b.passed > 0 {
-		if r.Limit = boundLimit; minGain*b.passed < bound.Traffic { // Otherwise no experiment could gain enough.
+		r.Limit = boundLimit
+		if minGain*b.passed < bound.Traffic { // Otherwise no experiment could gain enough.
 			r.Limit, err = s.findSerialLimit(&b)
 		}
 	}

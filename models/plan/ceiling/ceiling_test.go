@@ -82,7 +82,8 @@ func TestSearchConvergesDespiteWrongEstimates(t *testing.T) {
 		for _, bias := range []float64{0, 0.3, 1, 0.98 * 100 / 37} {
 			b, trials := bracket{failed: 100}, 0
 			_ = b.narrow(97, func(load float64) (o outcome, err error) {
-				if trials++; load > want {
+				trials++
+				if load > want {
 					o = outcome{limit: Limit{Name: "test"}, carried: min(0.98*load, bias*want)}
 				}
 				return o, nil

@@ -113,7 +113,8 @@ func describeOverload(t *testing.T, spec *scenario.Spec) string {
 	}
 	for i := range spec.Producers {
 		label := metricname.OfProducer(spec.Producers[i].Name)
-		if acked := set.MeanOrZero(metricname.RecordsAcked+label) / set.MeanOrZero(metricname.RecordsGenerated+label); acked < 0.995 {
+		acked := set.MeanOrZero(metricname.RecordsAcked+label) / set.MeanOrZero(metricname.RecordsGenerated+label)
+		if acked < 0.995 {
 			return fmt.Sprintf("only %.3f of the records%s are acknowledged", acked, label)
 		}
 	}
@@ -179,7 +180,8 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 			got := max(
 				smallestTolerance(t, func(tolerance float64) string { return describeCeilingGap(t, &s, limits, tolerance) }),
 				smallestTolerance(t, func(tolerance float64) string {
-					if overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 - tolerance) * first.Traffic})); overload != "" {
+					overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 - tolerance) * first.Traffic}))
+					if overload != "" {
 						return "below the calculated capacity, " + overload
 					}
 					return ""

@@ -59,7 +59,8 @@ func CanFillBatches(spec *scenario.Spec, p *scenario.Producer) bool {
 func mergeRecordsOf(p *scenario.Producer, factor float64) {
 	size := p.RecordSize.Mean
 	perBatch := float64((min(p.Config.BatchSize, p.Config.MaxRequestSize) - batchHeaderBytes) / size)
-	if factor = min(factor, perBatch, float64(maxMergedRecord/size)); factor < 2 {
+	factor = min(factor, perBatch, float64(maxMergedRecord/size))
+	if factor < 2 {
 		return
 	}
 	merged := unit.Bytes(float64(size) * perBatch / math.Ceil(perBatch/factor))

@@ -31,7 +31,8 @@ func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 	for _, e := range s.experimentsFor(&b.failure) {
 		spec := s.steadySpec(load)
 		spec.Objectives = nil
-		if e.apply(spec); model == modelname.Batch {
+		e.apply(spec)
+		if model == modelname.Batch {
 			setTrialDuration(spec)
 			spec = mergeRecords(spec)
 		}
@@ -77,7 +78,8 @@ func (s *Search) experimentsFor(failure *outcome) []experiment {
 		all = []experiment{{"a single consumer of group " + s.Spec.Groups[failure.group].Name + " or its connection", "more consumers", addClients}, all[0]}
 	}
 	// More fetchers do not help if a partition already exceeds one fetcher's share.
-	if topic, share := s.busiestPartition(); share*float64(len(s.Spec.Clusters[0].Brokers)*s.Spec.Clusters[0].Config.ReplicaFetchers) > 1-Precision {
+	topic, share := s.busiestPartition()
+	if share*float64(len(s.Spec.Clusters[0].Brokers)*s.Spec.Clusters[0].Config.ReplicaFetchers) > 1-Precision {
 		all = append(all, experiment{s.describePartition(topic), "the records spread over more partitions, fetchers and clients", func(spec *scenario.Spec) {
 			t := &spec.Topics[topic]
 			t.Partitions, t.Assignment = t.Partitions*parallelismFactor, nil

@@ -23,7 +23,8 @@ type step struct {
 // raise sets a path to a value, rounded up to a whole number, if that is more than its current one and the
 // platform allows it.
 func (s *step) raise(path string, current, value float64) {
-	if value = math.Ceil(value - 1e-9); !(value > current) || math.IsInf(value, 1) || s.cluster.rejects(scenario.Override{Path: path}) {
+	value = math.Ceil(value - 1e-9)
+	if !(value > current) || math.IsInf(value, 1) || s.cluster.rejects(scenario.Override{Path: path}) {
 		return
 	}
 	if _, exists := s.values[path]; !exists {
@@ -192,7 +193,8 @@ func (s *step) addThreads(g *scenario.Group, factor float64) {
 func (s *step) addPartitions(t *scenario.Topic, factor float64) {
 	racks := float64(max(1, len(s.spec.Clusters[0].Racks())))
 	count := racks * math.Ceil(float64(t.Partitions)*factor/racks)
-	if _, recommended := s.cluster.ReplicasPerBroker(); count*float64(t.ReplicationFactor) <= recommended*float64(s.cluster.maxBrokers()) {
+	_, recommended := s.cluster.ReplicasPerBroker()
+	if count*float64(t.ReplicationFactor) <= recommended*float64(s.cluster.maxBrokers()) {
 		s.raise("topics."+t.Name+".partitions", float64(t.Partitions), count)
 	}
 }

@@ -103,7 +103,8 @@ func (s *Search) cheapestNewCluster(c *plan.Catalogue) *Cluster {
 		return nil
 	}
 	after := fitted
-	if p := fitted.plan.ResizedFor(fitted.demand); s.Traffic.For > 0 && p != nil && p.Machine == fitted.plan.Machine {
+	p := fitted.plan.ResizedFor(fitted.demand)
+	if s.Traffic.For > 0 && p != nil && p.Machine == fitted.plan.Machine {
 		// Afterwards, the cluster keeps its instance type and disks, but may need fewer brokers.
 		smaller := *fitted
 		smaller.keepsDisks = true
@@ -129,14 +130,17 @@ func (s *Search) fitNewCluster(base *Cluster, c *plan.Catalogue, g goal) *Cluste
 	parallel.For(len(fitted), func(i int) {
 		start, p := *base, &plans[i]
 		start.Catalogue, start.demand, start.plan, start.PlatformNotes = c, &today, p, p.PlatformNotes(base.Spec, nil, &d)
-		if fitted[i] = s.fit(start, p.Overrides(base.Spec, &d), g); fitted[i] != nil {
+		fitted[i] = s.fit(start, p.Overrides(base.Spec, &d), g)
+		if fitted[i] != nil {
 			fitted[i].Price = s.priceOf(fitted[i], fitted[i])
 		}
 	})
-	if fitted = slices.DeleteFunc(fitted, func(c *Cluster) bool { return c == nil }); len(fitted) == 0 {
+	fitted = slices.DeleteFunc(fitted, func(c *Cluster) bool { return c == nil })
+	if len(fitted) == 0 {
 		return nil
 	}
-	if cheapest := slices.MinFunc(fitted, compareByPrice); fitted[0].Price.WithPeak > cheapest.Price.WithPeak*plan.MaxPriceRatioForFewerBrokers {
+	cheapest := slices.MinFunc(fitted, compareByPrice)
+	if fitted[0].Price.WithPeak > cheapest.Price.WithPeak*plan.MaxPriceRatioForFewerBrokers {
 		return cheapest
 	}
 	return fitted[0]
@@ -151,7 +155,8 @@ func (s *Search) raiseBrokerLimits(c *Cluster, g goal) []scenario.Override {
 		l := &c.Limits[i]
 		switch {
 		case l.IsDiskSpace() && !capacity.IsShared(l.Resource):
-			if needed := DiskMargin * plan.DiskBytesAt(c.Spec, g.target/minMargin, s.Traffic.For) / plan.MaxDiskUsage(c.Spec); needed > float64(h.Disk) {
+			needed := DiskMargin * plan.DiskBytesAt(c.Spec, g.target/minMargin, s.Traffic.For) / plan.MaxDiskUsage(c.Spec)
+			if needed > float64(h.Disk) {
 				diskSize = min(c.maxDiskSize(), format.RoundUpToTwoDigits(unit.Bytes(math.Ceil(needed/float64(unit.GiB))))*unit.GiB)
 				growth = max(growth, needed/float64(c.maxDiskSize()))
 			}

@@ -160,11 +160,13 @@ func (s *Search) findChanges(a *Answer) {
 	failed, margin := a.Today, minMargin
 	if !failed.hasFailed() {
 		candidates := s.calculateChanges(margin)
-		if s.simulateAll(a, candidates); len(candidates) == 0 {
+		s.simulateAll(a, candidates)
+		if len(candidates) == 0 {
 			return
 		}
 		failed = candidates[0]
-		if a.Changes = slices.DeleteFunc(candidates, (*Cluster).hasFailed); failed.hasFailed() {
+		a.Changes = slices.DeleteFunc(candidates, (*Cluster).hasFailed)
+		if failed.hasFailed() {
 			a.Rejected = failed
 		}
 	}
@@ -178,10 +180,12 @@ func (s *Search) findChanges(a *Answer) {
 			}
 			repaired = larger[0]
 		}
-		if s.simulateAll(a, []*Cluster{repaired}); repaired.Trial == nil {
+		s.simulateAll(a, []*Cluster{repaired})
+		if repaired.Trial == nil {
 			return // Only a simulation can show that the repair helps.
 		}
-		if failed = repaired; !repaired.hasFailed() {
+		failed = repaired
+		if !repaired.hasFailed() {
 			a.Changes = []*Cluster{repaired}
 		}
 	}

@@ -44,10 +44,12 @@ func (s *Search) priceOf(c, after *Cluster) Price {
 		added += c.Spec.Groups[i].MaxMembers() - s.today.Spec.Groups[i].MaxMembers()
 	}
 	p := Price{WithPeak: total(c, s.Traffic.Factor), Afterwards: total(after, 1), AddedConsumers: plan.MonthlyPrice(float64(added) * c.Catalogue.ConsumerHourlyPrice())}
-	if p.BrokersAfterwards = after.Brokers(); s.Traffic.For == 0 || p.WithPeak == 0 {
+	p.BrokersAfterwards = after.Brokers()
+	if s.Traffic.For == 0 || p.WithPeak == 0 {
 		return p
 	}
-	if p.Kept = s.Traffic.For; s.holdsPeakDataOnTemporaryDisks(c, after) {
+	p.Kept = s.Traffic.For
+	if s.holdsPeakDataOnTemporaryDisks(c, after) {
 		p.Kept += s.longestRetention()
 	}
 	share := func(d time.Duration) float64 { return min(1, d.Seconds()/month.Seconds()) }

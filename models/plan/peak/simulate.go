@@ -70,11 +70,13 @@ func (t *Trial) describeBacklog() string {
 	for i := range t.Spec.Groups {
 		name := t.Spec.Groups[i].Name
 		label := metricname.OfGroup(name)
-		if lag := t.Results.MaxOrZero(metricname.LagTime + label); lag > tolerated.Seconds() && !hasObjective(label, metricname.LagTime, metricname.LagRecords) {
+		lag := t.Results.MaxOrZero(metricname.LagTime + label)
+		if lag > tolerated.Seconds() && !hasObjective(label, metricname.LagTime, metricname.LagRecords) {
 			return "group " + name + " falls behind by " + format.RoundedSeconds(lag) + ", and no objective on " + metricname.LagTime + " allows that"
 		}
 	}
-	if lost := t.Results.MaxOrZero(metricname.RecordsLostRetention); lost > 0 && !hasObjective("", metricname.RecordsLostRetention) {
+	lost := t.Results.MaxOrZero(metricname.RecordsLostRetention)
+	if lost > 0 && !hasObjective("", metricname.RecordsLostRetention) {
 		return "retention deletes " + format.RoundedCount(lost) + " records before the consumers read them"
 	}
 	return ""
@@ -94,7 +96,8 @@ func (s *Search) simulate(c *Cluster, overrides []scenario.Override) (*Trial, er
 		return nil, err
 	}
 	t := &Trial{spec, set, proof.DescribeFailure(set)}
-	if i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }); i >= 0 {
+	i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
+	if i >= 0 {
 		o := &set.Objectives[i]
 		t.Failure = "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
 	}
@@ -172,7 +175,8 @@ func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Over
 	}
 	overrides := []scenario.Override{{Path: "faults", Value: failure.List(fault)}}
 	traffic := s.Traffic
-	if after := end - at; traffic.For > 0 { // The peak surrounds the busiest time, so it needs at least as long before it.
+	after := end - at
+	if traffic.For > 0 { // The peak surrounds the busiest time, so it needs at least as long before it.
 		traffic.For = min(end, max(traffic.For, after)+after)
 	}
 	// A temporary peak extends a shorter run, and repeats its traffic pattern.

@@ -56,7 +56,8 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 		case len(current.EarlierFailures) == tries:
 			return current, nil
 		}
-		if last = current; first.Results == nil {
+		last = current
+		if first.Results == nil {
 			first = current
 		}
 		p = larger(&p)
@@ -75,7 +76,8 @@ func (pv PlanVerification) markUnfixableByMoreBrokers(reason string) PlanVerific
 func BestPassingPlanIndex(all []PlanVerification) int {
 	best := 0
 	for i := range all {
-		if x, b := &all[i], &all[best]; x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
+		x, b := &all[i], &all[best]
+		if x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
 			best = i
 		}
 	}

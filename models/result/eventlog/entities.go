@@ -73,7 +73,8 @@ func (e *Entities) ServerID(node int32) int32 {
 
 // locateServer returns the cluster of a node, and the node's index among that cluster's brokers or dedicated controllers.
 func (e *Entities) locateServer(node int32) (cluster int, index int32) {
-	if index = node; node >= e.BrokerCount {
+	index = node
+	if node >= e.BrokerCount {
 		index -= e.BrokerCount
 	}
 	for ; cluster < len(e.Clusters)-1; cluster++ {

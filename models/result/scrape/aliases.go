@@ -172,7 +172,8 @@ func accumulateSeries(c Clock, l TimeSeries, past func(k int) float64, add func(
 				total = 0
 			}
 			for i := 1; i < c.ScrapeCount; i++ {
-				if totals[i] = l.At(i); hasValue(totals[i]) {
+				totals[i] = l.At(i)
+				if hasValue(totals[i]) {
 					total = add(total, totals[i])
 					totals[i] = total
 				}

@@ -140,7 +140,8 @@ func (e *Exposition) preferredLeadershipSeries(broker int, inSync TimeSeries) Ti
 	}
 	var leads []TimeSeries
 	for i := range e.Partitions {
-		if p := &e.Partitions[i]; len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.ScrapeCount) && p.PreferredLeader.At(0) == float64(broker) {
+		p := &e.Partitions[i]
+		if len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.ScrapeCount) && p.PreferredLeader.At(0) == float64(broker) {
 			leads = append(leads, preferredLeaderIndicator(p))
 		}
 	}

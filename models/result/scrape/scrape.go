@@ -243,12 +243,14 @@ func (r *Run) nominalFaultDuration(f *scenario.Fault) time.Duration {
 func (r *Run) hasClusterRecovered(k, beforeFault int) bool {
 	const lagToleranceSeconds = 1 // extra consumer lag that still counts as recovered, because lag always fluctuates
 	for i := range r.Nodes {
-		if n := &r.Nodes[i]; n.UpSeries.At(k) < n.UpSeries.At(beforeFault) || n.FencedSeries.At(k) > n.FencedSeries.At(beforeFault) {
+		n := &r.Nodes[i]
+		if n.UpSeries.At(k) < n.UpSeries.At(beforeFault) || n.FencedSeries.At(k) > n.FencedSeries.At(beforeFault) {
 			return false
 		}
 	}
 	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.ISRSize.At(k) < min(p.ISRSize.At(beforeFault), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(beforeFault) {
+		p := &r.Partitions[i]
+		if p.ISRSize.At(k) < min(p.ISRSize.At(beforeFault), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(beforeFault) {
 			return false
 		}
 	}

@@ -28,7 +28,8 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 	for _, f := range scrape.MetricFamilies() {
 		if f.Job != job {
 			heading := "Job `" + f.Job + "`"
-			if job = f.Job; job == "" {
+			job = f.Job
+			if job == "" {
 				heading = "All jobs"
 			}
 			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"

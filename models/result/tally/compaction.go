@@ -96,7 +96,8 @@ func (c *Counts) totalCompaction() (sum Compaction) {
 
 // cleanerWarnings warns about an overloaded log cleaner if the run was too short to show its backlog.
 func (c *Counts) cleanerWarnings() []diag.Warning {
-	if sum := c.totalCompaction(); !c.Cleaner.Known || result.IsCleanerBehind(c.Cleaner.BusyFraction, sum.BacklogBytes, sum.LogBytes) {
+	sum := c.totalCompaction()
+	if !c.Cleaner.Known || result.IsCleanerBehind(c.Cleaner.BusyFraction, sum.BacklogBytes, sum.LogBytes) {
 		return nil
 	}
 	return compaction.OverloadWarnings(c.Spec)

@@ -32,7 +32,8 @@ const allPartitions = -1
 // firstSeriesIndex. It also returns the names of the series.
 func newLagSeriesLayout(spec *scenario.Spec, firstIndex int) (l lagSeriesLayout, names []string) {
 	l.firstSeriesIndex = firstIndex
-	if l.keys = lagSeriesKeys(spec, true); l.keys == nil {
+	l.keys = lagSeriesKeys(spec, true)
+	if l.keys == nil {
 		l.keys = lagSeriesKeys(spec, false)
 	}
 	for _, x := range l.keys {

@@ -42,7 +42,8 @@ func (c *Counts) addQuotaMetrics(l *metricValueList) {
 		}
 	}
 	for i := range c.Groups {
-		if g := &c.Spec.Groups[i]; g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
+		g := &c.Spec.Groups[i]
+		if g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
 			add(metricname.OfGroup(g.Name), c.Groups[i].ThrottledTime)
 		}
 	}

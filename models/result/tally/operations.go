@@ -78,7 +78,8 @@ func (c *Counts) addMaintenanceAndDiskMetrics(l *metricValueList) {
 func (c *Counts) addLongestTaskDuration(l *metricValueList, metric string, tasks []MaintenanceTask) {
 	longest, ended := time.Duration(0), len(tasks) > 0
 	for _, t := range tasks {
-		if ended = ended && t.FinishedAt <= c.Spec.Duration; ended {
+		ended = ended && t.FinishedAt <= c.Spec.Duration
+		if ended {
 			longest = max(longest, t.FinishedAt-t.StartedAt)
 		}
 	}
@@ -92,7 +93,8 @@ func (c *Counts) addLongestTaskDuration(l *metricValueList, metric string, tasks
 // elapsed is how long the measured activity, such as a reassignment, had lasted by the end of the
 // run.
 func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress bool) {
-	if o := &l.items[len(l.items)-1]; inProgress {
+	o := &l.items[len(l.items)-1]
+	if inProgress {
 		o.Unfinished, o.Elapsed = true, max(o.Elapsed, elapsed.Seconds())
 	}
 }

@@ -53,10 +53,12 @@ func (c *Counts) addRolloutTotals(l *metricValueList, label string, callers []in
 	hasRollout := false
 	for _, i := range callers {
 		q, r := &c.Spec.Requests[i], &c.RequestCountsByCaller[i].Rollout
-		if wrong += c.RequestCountsByCaller[i].Wrong; q.Rollout == nil {
+		wrong += c.RequestCountsByCaller[i].Wrong
+		if q.Rollout == nil {
 			continue
 		}
-		if hasRollout = true; r.HasAlarm {
+		hasRollout = true
+		if r.HasAlarm {
 			alarms, detection = alarms+1, max(detection, c.detectionTime(q, r.AlarmAt).Seconds())
 		}
 		for _, step := range q.Rollout.Steps {

@@ -222,7 +222,8 @@ type LagPeakTracker struct {
 // lag and when that lag drained. Lag counts as drained once it has fallen 90 % of the way from the
 // peak back to its value at the end of the warm-up. inWarmup must be true until the warm-up ends.
 func (p *LagPeakTracker) Observe(at time.Duration, lag int64, inWarmup bool) {
-	if p.lastSampleAt = at; inWarmup {
+	p.lastSampleAt = at
+	if inWarmup {
 		p.baselineLag = lag
 	}
 	if lag > p.peakLag {

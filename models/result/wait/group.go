@@ -77,7 +77,8 @@ func (h *GroupHistory) NoteAssignment(at time.Duration, g *scenario.Group, runni
 		}
 	}
 	a := h.slotAt(at)
-	if a.running = running; g.IsShareGroup() {
+	a.running = running
+	if g.IsShareGroup() {
 		return
 	}
 	a.owners = slices.Grow(a.owners[:0], partitions)[:partitions]
@@ -119,7 +120,8 @@ func (h *GroupHistory) Complete(w *Wait, g *scenario.Group, arrivals *Arrivals) 
 		return
 	}
 	perRecord := g.Processing.TotalTimePerRecord().Seconds()
-	if w.Slowdown = h.slowdownDuring(w, g); w.Slowdown != nil && w.Slowdown.Members == nil {
+	w.Slowdown = h.slowdownDuring(w, g)
+	if w.Slowdown != nil && w.Slowdown.Members == nil {
 		perRecord *= w.Slowdown.Factor
 	}
 	if perRecord > 0 && secondsOfWork(w) >= minWorkShare*w.Seconds {
@@ -203,7 +205,8 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 		if needed := s.records * s.Busiest.Share / consumerRate; needed > length.Seconds() {
 			backlogSeconds += needed - length.Seconds()
 			overloadedSteps++
-			if behindByConsumers[s.Consumers] += 1 - length.Seconds()/needed; behindByConsumers[s.Consumers] >= behindByConsumers[load.Consumers] {
+			behindByConsumers[s.Consumers] += 1 - length.Seconds()/needed
+			if behindByConsumers[s.Consumers] >= behindByConsumers[load.Consumers] {
 				load = s.Load
 			}
 		}

@@ -96,7 +96,8 @@ func (p *Parts) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, &groups)
 	*p = nil
 	for _, g := range groups {
-		if *p = append(*p, g.Events...); len(g.Events) == 0 {
+		*p = append(*p, g.Events...)
+		if len(g.Events) == 0 {
 			p.Add(State{Event: Event(g.Reason)}, g.Seconds)
 		}
 	}

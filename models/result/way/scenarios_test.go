@@ -82,7 +82,8 @@ func checkSums(t *testing.T, set *result.Set) {
 	for i := range set.Metrics {
 		name, sum := set.Metrics[i].Name, 0.0
 		for _, w := range set.Ways(name) {
-			if sum += w.Records; w.Way == way.None || w.Run < 1 || w.At < 0 {
+			sum += w.Records
+			if w.Way == way.None || w.Run < 1 || w.At < 0 {
 				t.Errorf("%s has the incomplete way %+v", name, w)
 			}
 		}

@@ -135,7 +135,8 @@ func (cs *continuousSimulation) applyActivityAt(at sim.Time) {
 // day's outcome. With a speedup of n, the step represents n ticks of the day.
 func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	if cs.isDisruptionNow() {
-		if cs.lastDisruptionAt = cs.testbed.now; !cs.hasBacklog {
+		cs.lastDisruptionAt = cs.testbed.now
+		if !cs.hasBacklog {
 			cs.startSpeedupStage(1)
 		}
 	}
@@ -186,7 +187,8 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 		n := cs.simulatedServices[i].Instances
 		if slices.Max(queued[:n]) >= minQueuedTicksForBacklog {
 			all := &cs.outcome.BacklogPeriods
-			if at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.ServiceIndex == i && b.To == x.From }); at >= 0 {
+			at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.ServiceIndex == i && b.To == x.From })
+			if at >= 0 {
 				(*all)[at].To = x.To
 			} else {
 				*all = append(*all, BacklogPeriod{i, x.From, x.To})
@@ -203,7 +205,8 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
 	was, hadSettled := cs.hasBacklog, cs.testbed.now.Sub(cs.lastDisruptionAt) >= cs.settleTime
 	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool { return x.From <= cs.now && cs.now < x.ResumeAt })
-	if cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed); cs.hasBacklog || isStalled {
+	cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed)
+	if cs.hasBacklog || isStalled {
 		cs.lastDisruptionAt = cs.testbed.now
 	}
 	wasDeep := cs.backlogFarExceedsTimeouts
@@ -307,7 +310,8 @@ func (cs *continuousSimulation) drawPublishOutcome(now sim.Time, service int) (t
 		if x.ServiceIndex != service || day < x.From || day >= x.Until {
 			continue
 		}
-		if draw -= x.StalledFraction; draw < 0 {
+		draw -= x.StalledFraction
+		if draw < 0 {
 			wait := min(x.ResumeAt, sim.Time(cs.spec.Duration+cs.spec.Drain).Add(cs.tickInterval)).Sub(day)
 			if wait > x.Timeout {
 				return x.Timeout, Stall, false

@@ -129,7 +129,8 @@ func (d *DayInput) peakArrivalRates() (all []float64) {
 		all = append(all, float64(c.MaxRate(0, c.End())))
 	}
 	for g, members := range d.maxCallingConsumersByGroup {
-		if all = append(all, 0); members > 0 {
+		all = append(all, 0)
+		if members > 0 {
 			all[len(all)-1] = d.PeakGroupRate(g)
 		}
 	}
@@ -143,7 +144,8 @@ func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 		all = append(all, d.routedBetween(caller, from, to)/to.Sub(from).Seconds())
 	}
 	for g, members := range d.maxCallingConsumersByGroup {
-		if all = append(all, 0); members > 0 {
+		all = append(all, 0)
+		if members > 0 {
 			x := d.activityAt(g, from)
 			all[len(all)-1] = x.ArrivalFraction*d.RecordsForGroup(g, from, to)/to.Sub(from).Seconds() + x.BacklogRate
 		}
@@ -170,7 +172,8 @@ func (d *DayInput) loadAndFaultsBetween(from, to sim.Time, peaks []float64) *Loa
 // service_wrong, which does not change the timing of any call.
 func (d *DayInput) activeFaults(at sim.Time) (all []*scenario.Fault) {
 	for i := range d.Faults {
-		if f := &d.Faults[i]; isActiveAt(f, at) && f.Kind.Traits().Scope == scenario.AffectsServices && f.Kind != scenario.ServiceWrong {
+		f := &d.Faults[i]
+		if isActiveAt(f, at) && f.Kind.Traits().Scope == scenario.AffectsServices && f.Kind != scenario.ServiceWrong {
 			all = append(all, f)
 		}
 	}
@@ -323,11 +326,13 @@ func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 				return nil, err
 			}
 			x.SlowestService = steady.slowestService
-			if *query.secondsPerRecord = steady.secondsPerRecord; query.members == 1 {
+			*query.secondsPerRecord = steady.secondsPerRecord
+			if query.members == 1 {
 				x.FailedFraction = steady.failedFraction
 			}
 		}
-		if n := len(all); n == 0 || all[n-1].FailedFraction != x.FailedFraction || all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone || all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
+		n := len(all)
+		if n == 0 || all[n-1].FailedFraction != x.FailedFraction || all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone || all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
 			all = append(all, x)
 		}
 	}

@@ -40,7 +40,8 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 	backlog, want := 0.0, 0.0
 	for at := sim.Time(0); at < sim.Time(spec.Duration); at = at.Add(time.Second) {
 		arrivals := p.RequestsBetween(0, at, at.Add(time.Second))
-		if backlog = max(0, backlog+arrivals-capacity); backlog > capacity {
+		backlog = max(0, backlog+arrivals-capacity)
+		if backlog > capacity {
 			want += arrivals
 		}
 	}
@@ -48,7 +49,8 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 	// tolerance of 4 % allows for one step at each end of the outage, and as much again for
 	// randomness.
 	got := float64(out.RequestCounts[0].Failed)
-	if t.Logf("%.4g requests fail, and %.4g in the fluid limit", got, want); math.Abs(got/want-1) > 0.04 {
+	t.Logf("%.4g requests fail, and %.4g in the fluid limit", got, want)
+	if math.Abs(got/want-1) > 0.04 {
 		t.Fail()
 	}
 }

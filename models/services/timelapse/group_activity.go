@@ -78,7 +78,8 @@ func (tb *serviceTestbed) setActivity(group int, x GroupActivity) {
 		tb.consumers = append(tb.consumers, consumer{group: group})
 	}
 	for n, i := range g.backloggedConsumers {
-		if c := &tb.consumers[i]; n < count {
+		c := &tb.consumers[i]
+		if n < count {
 			c.backloggedThreads = threads
 			tb.processRecords(tb.now, i)
 		} else {

@@ -87,7 +87,8 @@ func (all *latencyWaits) addScaled(other latencyWaits, factor float64, start sim
 		b.Seconds += float64(factor * o.Seconds)
 		b.BackoffSeconds += float64(factor * o.BackoffSeconds)
 		for delay, seconds := range o.PublishingSeconds {
-			if b.PublishingSeconds[delay] += float64(factor * seconds); seconds > 0 {
+			b.PublishingSeconds[delay] += float64(factor * seconds)
+			if seconds > 0 {
 				b.Publisher = o.Publisher
 			}
 		}

@@ -31,7 +31,8 @@ type publishQueue struct {
 // The burst allowance is measured in time of day, so that a speedup does not enlarge it.
 func (tb *serviceTestbed) waitForQuota(now sim.Time, service int) (time.Duration, bool) {
 	q := &tb.publishQueues[service]
-	if q.recordCount++; q.RecordsPerSecond == 0 {
+	q.recordCount++
+	if q.RecordsPerSecond == 0 {
 		return 0, true
 	}
 	if q.busyUntil < now {
@@ -50,7 +51,8 @@ func (tb *serviceTestbed) waitForQuota(now sim.Time, service int) (time.Duration
 // since the last resetCounters.
 func (tb *serviceTestbed) exceedsQuota(d time.Duration) bool {
 	for i := range tb.publishQueues {
-		if q := &tb.publishQueues[i]; q.RecordsPerSecond > 0 && q.recordCount*tb.scaleFactor > q.RecordsPerSecond*d.Seconds() {
+		q := &tb.publishQueues[i]
+		if q.RecordsPerSecond > 0 && q.recordCount*tb.scaleFactor > q.RecordsPerSecond*d.Seconds() {
 			return true
 		}
 	}

@@ -44,11 +44,13 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 	}
 	factor := sum(calls) / reducedCallRate
 	for i := range m.spec.Services {
-		if s := &m.spec.Services[i]; calls[i] > 0 {
+		s := &m.spec.Services[i]
+		if calls[i] > 0 {
 			factor = min(factor, float64(s.Instances*s.Threads)*max(1.0/minReducedThreads, negligibleAddedWait.Seconds()/s.Time.Time.Seconds()))
 		}
 	}
-	if m.scaleFactor = max(1, factor, sum(calls)/maxSimulatedCallRate); m.IsScaledDown() {
+	m.scaleFactor = max(1, factor, sum(calls)/maxSimulatedCallRate)
+	if m.IsScaledDown() {
 		m.reduceServicesAndBuffers()
 	}
 }
@@ -60,7 +62,8 @@ func (m *Model) reduceServicesAndBuffers() {
 	m.simulatedServices, m.simulatedRequests = slices.Clone(m.spec.Services), slices.Clone(m.spec.Requests)
 	var separate [][2]int
 	for i := range m.spec.Faults {
-		if f := &m.spec.Faults[i]; f.Kind.Traits().Scope == scenario.AffectsServices && f.Kind != scenario.ServiceWrong && f.Target.Node != 0 {
+		f := &m.spec.Faults[i]
+		if f.Kind.Traits().Scope == scenario.AffectsServices && f.Kind != scenario.ServiceWrong && f.Target.Node != 0 {
 			separate = append(separate, [2]int{f.Target.Service, f.Target.Node - 1})
 		}
 	}
@@ -83,7 +86,8 @@ func (m *Model) CacheKey() string { return m.spec.SHA256 + m.reductionKey }
 // number of a group's consumers. Both are rounded up, so that a group that keeps up still does.
 func (m *Model) reducedGroupSize(group, members int) (consumers, threads int) {
 	exact := float64(members) / m.scaleFactor
-	if consumers = int(math.Ceil(exact)); consumers == 0 {
+	consumers = int(math.Ceil(exact))
+	if consumers == 0 {
 		return 0, 0
 	}
 	return consumers, int(math.Ceil(exact / float64(consumers) * float64(max(1, m.spec.Groups[group].Processing.Threads))))

@@ -209,7 +209,8 @@ func (m *Model) hasLagOnSharedService(tb *serviceTestbed) bool {
 }
 
 func (st *requestOutcomeStats) addOutcome(outcome services.RequestOutcome, took time.Duration, weight int64, failure way.Count, a answer) {
-	if st.countByOutcome[outcome] += float64(weight); outcome == services.Answered {
+	st.countByOutcome[outcome] += float64(weight)
+	if outcome == services.Answered {
 		st.latency.Add(int64(took), uint64(weight))
 		st.waits.add(a, took, float64(weight))
 		return

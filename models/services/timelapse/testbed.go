@@ -133,7 +133,8 @@ func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
 	}
 	tb.now = tb.ratesValidUntil
 	for i := range tb.consecutiveQueuedTicksByInstance {
-		if tb.consecutiveQueuedTicksByInstance[i]++; tb.serviceRun.OldestQueuedRequestStart(i) > tb.now.Add(-tb.negligibleQueueWait) {
+		tb.consecutiveQueuedTicksByInstance[i]++
+		if tb.serviceRun.OldestQueuedRequestStart(i) > tb.now.Add(-tb.negligibleQueueWait) {
 			tb.consecutiveQueuedTicksByInstance[i] = 0
 		}
 	}
@@ -225,7 +226,8 @@ func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) int3
 		delay = Slowdown
 	}
 	after += throttled + added
-	if failed := tb.publishLimits[p.ServiceIndex].FailedFraction; !succeeded || !isAccepted || failed > 0 && tb.random.Float64() < failed {
+	failed := tb.publishLimits[p.ServiceIndex].FailedFraction
+	if !succeeded || !isAccepted || failed > 0 && tb.random.Float64() < failed {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 	} else {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 1, p.CompletionTicket)

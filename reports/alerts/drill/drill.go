@@ -97,7 +97,8 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 		errs[i] = do(i)
 		mu.Lock()
 		defer mu.Unlock()
-		if done++; d.ReportProgress != nil && errs[i] == nil {
+		done++
+		if d.ReportProgress != nil && errs[i] == nil {
 			d.ReportProgress(stage, done, n)
 		}
 	})

@@ -40,7 +40,8 @@ func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 	}
 	always := &fittedRule{ruleTemplate: ruleTemplate{conditionKind: booleanCondition}}
 	always.peaksByHealthyDay = []sustainedPeaks{always.computeSustainedPeaks(day, 0, len(day), rows)}
-	if always.chooseForDurationAndThreshold(nil, inTime); always.forDurationInScrapes != -1 {
+	always.chooseForDurationAndThreshold(nil, inTime)
+	if always.forDurationInScrapes != -1 {
 		t.Errorf("what is true all day has a rule that waits for %d scrapes", always.forDurationInScrapes)
 	}
 }

@@ -51,7 +51,8 @@ func (d *Drill) planFailures() {
 	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.recordRatesOverDay(c)) }
 	add := func(f failure, load func(*scenario.RateCurve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
 		f.startsAt, f.spec = at, d.constantLoadSpec(at+d.observationPeriod(), load)
-		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // No faults means that the failure does not apply to this cluster, so skip it.
+		f.spec.Faults = faults(f.spec)
+		if len(f.spec.Faults) == 0 { // No faults means that the failure does not apply to this cluster, so skip it.
 			return
 		}
 		for i := range f.spec.Faults {
@@ -252,7 +253,8 @@ func consumerFaultBuilder(kind scenario.FaultKind, member int, duration time.Dur
 			for _, t := range g.Topics {
 				partitions += spec.Topics[t].Partitions
 			}
-			if busy := busyConsumerCount(spec, g) / float64(g.ActiveMembers(g.Members, partitions)); capacityRatio > 0 && busy > 0 {
+			busy := busyConsumerCount(spec, g) / float64(g.ActiveMembers(g.Members, partitions))
+			if capacityRatio > 0 && busy > 0 {
 				f.Factor = max(1, 1/(capacityRatio*busy))
 			}
 			if g.Members > 0 && (capacityRatio == 0 || f.Factor > 0) {

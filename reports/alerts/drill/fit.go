@@ -103,7 +103,8 @@ func (d *Drill) fitRules(all []*fittedRule) {
 		var targets []failureRun
 		for n, f := range d.failures {
 			for run := range f.scrapedRuns {
-				if s := (failureRun{n, run}); f.expectedAlertName == x.name || f.isSignificant() && f.expectedAlertName == "" && !detected[s] {
+				s := (failureRun{n, run})
+				if f.expectedAlertName == x.name || f.isSignificant() && f.expectedAlertName == "" && !detected[s] {
 					targets = append(targets, s)
 				}
 			}
@@ -159,14 +160,16 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 			continue
 		}
 		detected, gap := x.countDetectedFailureRuns(targets, forScrapes)
-		if gap = min(gap, sufficientPeakToThresholdRatio); detected > mostDetected || detected == mostDetected && gap > bestGap {
+		gap = min(gap, sufficientPeakToThresholdRatio)
+		if detected > mostDetected || detected == mostDetected && gap > bestGap {
 			best, mostDetected, bestGap = nil, detected, gap
 		}
 		if detected == mostDetected && gap == bestGap {
 			best = append(best, forScrapes)
 		}
 	}
-	if x.forDurationInScrapes = -1; len(best) == 0 {
+	x.forDurationInScrapes = -1
+	if len(best) == 0 {
 		return
 	}
 	x.forDurationInScrapes = best[len(best)/2]

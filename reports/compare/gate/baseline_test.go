@@ -40,7 +40,8 @@ func TestBaselineRoundTrip(t *testing.T) {
 		t.Fatalf("%v\n%s", err, text)
 	}
 	for _, e := range want.Scenarios {
-		if found := got.FindEntry(e.Name); found == nil || found.ScenarioText != e.ScenarioText || !reflect.DeepEqual(found.Files, e.Files) ||
+		found := got.FindEntry(e.Name)
+		if found == nil || found.ScenarioText != e.ScenarioText || !reflect.DeepEqual(found.Files, e.Files) ||
 			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) || len(found.KeyMetricsByName) != len(e.KeyMetricsByName) {
 			t.Errorf("%s came back as %+v\n%s", e.Name, found, text)
 		}
@@ -91,7 +92,8 @@ func FuzzBaselineText(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q: %v\n%s", text, err, out)
 		}
-		if e := got.Scenarios[0]; e.ScenarioText != text || e.Name != "x"+text || e.Files[0].Text != text || e.Guarantees[0] != text {
+		e := got.Scenarios[0]
+		if e.ScenarioText != text || e.Name != "x"+text || e.Files[0].Text != text || e.Guarantees[0] != text {
 			t.Errorf("%q came back as %+v\n%s", text, e, out)
 		}
 	})

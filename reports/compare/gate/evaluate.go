@@ -110,7 +110,8 @@ func EvaluateTimedOut(in *Input) ScenarioReport {
 // checkHardwareGuess makes the check inconclusive if the default hardware is the bottleneck. The figures
 // are then not compared with the baseline's.
 func (c *ScenarioReport) checkHardwareGuess(in *Input) {
-	if c.HardwareGuess = in.Current.Set.HardwareGuess; c.HardwareGuess != nil {
+	c.HardwareGuess = in.Current.Set.HardwareGuess
+	if c.HardwareGuess != nil {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInconclusive, Message: "the default hardware is the bottleneck", Detail: c.HardwareGuess.Words,
 		})

@@ -92,7 +92,8 @@ func KeyMetricValues(set *result.Set) []KeyMetricValue {
 		if f.quantile > 0 {
 			value = quantileOf(m, f.quantile)
 		}
-		if text := format.Quantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // Omit NaN values and zero counts.
+		text := format.Quantity(value, m.Unit)
+		if value == value && (value != 0 || m.Kind != result.Count) { // Omit NaN values and zero counts.
 			all = append(all, KeyMetricValue{f.title(), text})
 		}
 	}

@@ -153,7 +153,8 @@ func (p *testProject) pickTopic() (*testScenarioFile, *testTopic) {
 func (p *testProject) pickClient(setting string) *testClient {
 	for {
 		_, t := p.pickTopic()
-		if c := pickOne(p, slices.Concat(t.producers, t.consumerGroups)...); c.producerConfigOrCommitMode == setting && !c.isNotInBaseline {
+		c := pickOne(p, slices.Concat(t.producers, t.consumerGroups)...)
+		if c.producerConfigOrCommitMode == setting && !c.isNotInBaseline {
 			return c
 		}
 	}

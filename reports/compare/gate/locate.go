@@ -29,7 +29,8 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 	old, lines := strings.Split(before.Text, "\n"), strings.Split(now.Text, "\n")
 	for i := range c.Findings {
 		f := &c.Findings[i]
-		if isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1]); isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
+		isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1])
+		if isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
 			continue
 		}
 		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return slices.Contains(f.settingNames, c.settingName) })

@@ -149,7 +149,8 @@ func textSimilarity(a, b *scenario.Spec) float64 {
 		counts[w]++
 	}
 	for _, w := range second {
-		if counts[w]--; counts[w] >= 0 {
+		counts[w]--
+		if counts[w] >= 0 {
 			common++
 		}
 	}
@@ -170,7 +171,8 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 			if len(left) == 0 {
 				continue
 			}
-			if topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(), evidence); len(topics) > 0 {
+			topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(), evidence)
+			if len(topics) > 0 {
 				addScenarioLink(from, to, topics)
 			}
 		}

@@ -288,7 +288,8 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 		names, r := entityNamesOf(spec, kind), required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
 		if at >= 0 && len(names) == 1 { // Try again without the label, which is redundant if there is only one topic, group or the like.
-			if r.labels = slices.Delete(slices.Clone(r.labels), at, at+1); implied(r) {
+			r.labels = slices.Delete(slices.Clone(r.labels), at, at+1)
+			if implied(r) {
 				return true
 			}
 		}

@@ -67,7 +67,8 @@ func (c *runClock) offsetFromRunStart(t *timeseries.Times, end time.Duration) (o
 	if t.Date != 0 && c.startTime.Date != 0 && min(end, offset+span)-max(0, offset) >= min(end, span)/4 {
 		return offset, false
 	}
-	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // Use the file's second day, because it covers the whole run.
+	offset = timeOfDay(offset)
+	if offset > time.Hour && offset-day+span >= end { // Use the file's second day, because it covers the whole run.
 		return offset - day, false
 	}
 	return offset, true

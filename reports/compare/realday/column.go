@@ -133,7 +133,8 @@ func (c *MeasuredColumn) gapFreePeriods(from, to time.Duration) []timeSpan {
 	}
 	var inside []timeSpan
 	for _, s := range all {
-		if s = (timeSpan{max(s.from, from), min(s.to, to)}); s.from <= s.to {
+		s = (timeSpan{max(s.from, from), min(s.to, to)})
+		if s.from <= s.to {
 			inside = append(inside, s)
 		}
 	}

@@ -30,7 +30,8 @@ func (c *sampledSeries) resample(at []time.Duration) sampledSeries {
 		i, _ := slices.BinarySearch(c.times, when)
 		value := math.NaN()
 		if i < len(c.times) && (i > 0 || c.times[0] == when) {
-			if value = c.values[i]; c.times[i] != when {
+			value = c.values[i]
+			if c.times[i] != when {
 				value = c.interpolate(i, when)
 			}
 		}

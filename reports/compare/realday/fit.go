@@ -69,7 +69,8 @@ func bestFittingOffset(candidates []time.Duration, errorAt func(time.Duration) f
 	all := make([]float64, len(candidates))
 	minError := math.Inf(1)
 	for i, candidate := range candidates {
-		if all[i] = errorAt(candidate); all[i] < minError {
+		all[i] = errorAt(candidate)
+		if all[i] < minError {
 			best, minError = candidate, all[i]
 		}
 	}

@@ -67,7 +67,8 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity,
 		if err != nil {
 			return err
 		}
-		if cols.quantity = cols.quantity.withUnit(meaning.Unit); cols.quantity == 0 {
+		cols.quantity = cols.quantity.withUnit(meaning.Unit)
+		if cols.quantity == 0 {
 			return fmt.Errorf("the unit of %s does not fit its metric", cols.name)
 		}
 		if meaning.Warning != "" {
@@ -79,7 +80,8 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity,
 		m.Columns = append(m.Columns, newColumn(cols.quantity, cols.consumerGroup, m.Times.At, values))
 	}
 	description := m.describeInterpretation(sets)
-	if ignored = append(ignored, others...); len(ignored) > 0 {
+	ignored = append(ignored, others...)
+	if len(ignored) > 0 {
 		description += "; ignored: " + joinNames(ignored)
 	}
 	m.Notes = append(m.Notes, description)
@@ -99,7 +101,8 @@ func (m *Measurements) describeInterpretation(sets []quantityColumns) string {
 	for _, cols := range sets {
 		description = append(description, cols.name+" as "+cols.quantity.String())
 	}
-	if description = slices.Compact(description); len(description) > 0 {
+	description = slices.Compact(description)
+	if len(description) > 0 {
 		description[0] = sets[0].name + " is read as " + sets[0].quantity.String()
 	}
 	return "In " + m.fileName() + " " + joinNames(description)
@@ -256,7 +259,8 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 		// lag in ms. Otherwise the declared quantity applies.
 		if cols.quantity != declaredQuantity && (cols.quantity.unitIndependentQuantity() != declaredQuantity || cols.quantity == 0) {
 			cols.prependQuantityToHeadings(t, declaredQuantity)
-			if cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]]); cols.quantity.unitIndependentQuantity() != declaredQuantity.unitIndependentQuantity() {
+			cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]])
+			if cols.quantity.unitIndependentQuantity() != declaredQuantity.unitIndependentQuantity() {
 				cols.quantity = declaredQuantity
 			}
 		}

@@ -3,9 +3,9 @@ package realday
 import (
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -145,7 +145,8 @@ func CutQuantityPrefix(argument string) (Quantity, string) {
 // lag of that partition (FetchMetricsRegistry.java).
 func quantityFromHeading(heading string) Quantity {
 	name, labels, _ := strings.Cut(heading, "{")
-	if squashed := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name)); strings.HasSuffix(squashed, "recordslagmax") && !strings.Contains(labels, "partition=") {
+	squashed := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
+	if strings.HasSuffix(squashed, "recordslagmax") && !strings.Contains(labels, "partition=") {
 		return MaxPartitionLag
 	}
 	switch parse.LagMetric(name) {

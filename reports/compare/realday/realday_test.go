@@ -121,7 +121,8 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		total, peak, members := d.Series[0].SummaryRows[0], d.Series[1].SummaryRows[0], d.Series[2].SummaryRows[0]
 		// The simulated and the measured day both total 108 million records. At each of the two
 		// rate changes, interpolation is off by at most half of a 15-minute step.
-		if want := 108e6; !(math.Abs(total.SimulatedValue-want) <= 1000*900) || !(math.Abs(total.MeasuredValue-want) <= 1000*900) {
+		want := 108e6
+		if !(math.Abs(total.SimulatedValue-want) <= 1000*900) || !(math.Abs(total.MeasuredValue-want) <= 1000*900) {
 			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.SimulatedValue, total.MeasuredValue, want)
 		}
 		if peak.SimulatedValue != 6000 || peak.MeasuredValue != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
@@ -152,7 +153,8 @@ func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 	for traceStartTime, userStartTime := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
 		set.About.Begins = traceStartTime
 		d := mustCompare(t, set, file, userStartTime)
-		if r := d.Series[0].SummaryRows[0]; r.MeasuredValue != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].MeasuredValues[1] != 1.5 {
+		r := d.Series[0].SummaryRows[0]
+		if r.MeasuredValue != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].MeasuredValues[1] != 1.5 {
 			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", traceStartTime, userStartTime, r, d.Series[0].MeasuredValues)
 		}
 	}
@@ -216,7 +218,8 @@ func TestMonitoringGapIsExcludedFromSimulatedAndMeasuredData(t *testing.T) {
 func TestShortFileDoesNotSuggestOtherStartTime(t *testing.T) {
 	t.Parallel()
 	d := mustCompare(t, simulatedDay("2026-03-31T13:00:00"), "time,records/s\n12:00,1000\n13:00,1000\n14:00,1000\n", "")
-	if message := strings.Join(d.Warnings, " "); d.Series[0].SummaryRows[0].MeasuredValue != 2*1000*3600 || strings.Contains(message, "--starts") {
+	message := strings.Join(d.Warnings, " ")
+	if d.Series[0].SummaryRows[0].MeasuredValue != 2*1000*3600 || strings.Contains(message, "--starts") {
 		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Series[0].SummaryRows[0], message)
 	}
 }
@@ -229,7 +232,8 @@ func TestFineSamplesAreDownsampledToRunStep(t *testing.T) {
 	for minute := 0; minute <= 24*60; minute++ {
 		text += fmt.Sprintf("%d,%d\n", minute*60, 500+minute%2*1000)
 	}
-	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]; r.Statistic != StatisticPeak || r.MeasuredValue > 1100 {
+	r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]
+	if r.Statistic != StatisticPeak || r.MeasuredValue > 1100 {
 		t.Errorf("the highest rate is %+v; want one of a quarter of an hour, near 1,000/s", r)
 	}
 }

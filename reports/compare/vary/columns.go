@@ -35,8 +35,10 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 		if isDuplicate || !isRelevant {
 			continue
 		}
-		if c.IsSameInAllVariants = isConstantAcrossRuns(&c, runs); !c.IsSameInAllVariants && c.Name != totalLostColumnName {
-			if varyingCount++; len(runs[0].Spec.Objectives)+varyingCount > limit && !c.isAlwaysShown {
+		c.IsSameInAllVariants = isConstantAcrossRuns(&c, runs)
+		if !c.IsSameInAllVariants && c.Name != totalLostColumnName {
+			varyingCount++
+			if len(runs[0].Spec.Objectives)+varyingCount > limit && !c.isAlwaysShown {
 				continue
 			}
 		}

@@ -44,7 +44,8 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 		lines = append(lines, SummaryLine{"Rejected", text})
 	}
 	latency := func(i int) float64 { return produceLatencyP99(&t.Runs[i]) }
-	if fastest, _ := t.rowsWithMinAndMaxValue(rows, latency); latency(row) > latency(fastest)*(1+notableRelativeDifference) {
+	fastest, _ := t.rowsWithMinAndMaxValue(rows, latency)
+	if latency(row) > latency(fastest)*(1+notableRelativeDifference) {
 		lines = append(lines, SummaryLine{"Latency", fmt.Sprintf("A write takes %s (p99). With the fastest option, it takes %s.",
 			formatColumnValue(latency(row), "s"), formatColumnValue(latency(fastest), "s"))})
 	}
@@ -76,7 +77,8 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 	case t.hasRecordsDeletedAfterReading(row):
 		text = none + "consumers received every acknowledged record."
 	}
-	if _, worst := t.rowsWithMinAndMaxValue(rows, silent); silent(worst) > silent(row)*(1+notableRelativeDifference) {
+	_, worst := t.rowsWithMinAndMaxValue(rows, silent)
+	if silent(worst) > silent(row)*(1+notableRelativeDifference) {
 		text += " In contrast, " + t.OptionName(worst) + " loses " + describe(worst)
 	}
 	return text

@@ -226,10 +226,12 @@ func (t *Table) alternativeRows() (rows []int) {
 		}
 	}
 	add(*t.FirstPassingRowIndex)
-	if cheapest, _ := t.rowsWithMinAndMaxValue(passing, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD }); t.isCheaper(cheapest, chosen) {
+	cheapest, _ := t.rowsWithMinAndMaxValue(passing, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD })
+	if t.isCheaper(cheapest, chosen) {
 		add(cheapest)
 	}
-	if leanest, _ := t.rowsWithMinAndMaxValue(passing, t.consumerSeconds); t.consumerSeconds(leanest) < t.consumerSeconds(chosen)*(1-minRelativeCostDifference) {
+	leanest, _ := t.rowsWithMinAndMaxValue(passing, t.consumerSeconds)
+	if t.consumerSeconds(leanest) < t.consumerSeconds(chosen)*(1-minRelativeCostDifference) {
 		add(leanest)
 	}
 	return rows
@@ -294,10 +296,12 @@ func (t *Table) differInPrice(a, b int) bool { return t.isCheaper(a, b) || t.isC
 // row costs as much as another.
 func (t *Table) describeCostDifference(row, other int) (clause string) {
 	direction := func(difference float64) string { return map[bool]string{true: "more", false: "less"}[difference > 0] }
-	if d := math.Round(t.Runs[row].MonthlyPriceUSD) - math.Round(t.Runs[other].MonthlyPriceUSD); t.differInPrice(row, other) {
+	d := math.Round(t.Runs[row].MonthlyPriceUSD) - math.Round(t.Runs[other].MonthlyPriceUSD)
+	if t.differInPrice(row, other) {
 		clause = fmt.Sprintf(" and costs %s %s per month", formatColumnValue(math.Abs(d), "USD"), direction(d))
 	}
-	if own, reference := t.consumerSeconds(row), t.consumerSeconds(other); math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
+	own, reference := t.consumerSeconds(row), t.consumerSeconds(other)
+	if math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
 		clause += fmt.Sprintf(", with %s %s instead of %s", formatColumnValue(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(), formatColumnValue(reference, "member-seconds"))
 	}
 	return clause

@@ -14,7 +14,8 @@ import (
 func WithSwitchesLast(overrides []string) []string {
 	var switches, others []string
 	for _, o := range overrides {
-		if path, _, _ := strings.Cut(o, "="); strings.HasSuffix(path, ".client") || strings.HasSuffix(path, ".protocol") {
+		path, _, _ := strings.Cut(o, "=")
+		if strings.HasSuffix(path, ".client") || strings.HasSuffix(path, ".protocol") {
 			switches = append(switches, o)
 		} else {
 			others = append(others, o)
@@ -51,7 +52,8 @@ func scopeOf(keys []string, spec *scenario.Spec) (scope variedScope) {
 // restrict makes the columns of consumptionColumns describe the varied group, and adds one for the
 // varied producer's stall.
 func (s variedScope) restrict(columns []Column) []Column {
-	if label := metricname.OfGroup(s.group); s.group != "" {
+	label := metricname.OfGroup(s.group)
+	if s.group != "" {
 		columns[0].valueOf = s.groupDeliveryRate
 		columns[1].valueOf = newMaxColumn(columns[1].Metric+label, "").valueOf
 		for i := 2; i < len(columns); i++ {

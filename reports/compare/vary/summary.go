@@ -29,7 +29,8 @@ func (t *Table) Summary() Summary {
 	s := t.summarizeVerdict()
 	subject := t.RecommendedRowIndex
 	if subject == nil {
-		if subject = t.mostDurableRow(); subject != nil {
+		subject = t.mostDurableRow()
+		if subject != nil {
 			s.Reason = strings.TrimSpace(s.Reason + " The most durable option is " + t.OptionName(*subject) + ", so the summary describes that one.")
 		}
 	}

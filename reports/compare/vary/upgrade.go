@@ -32,7 +32,8 @@ func upgradeNotes(runs []VariantRun) (notes []string) {
 // clientUpgradeNotes reports a Java producer whose default linger.ms follows the version of its cluster.
 func clientUpgradeNotes(before, after *scenario.Spec) []string {
 	for i := range min(len(before.Producers), len(after.Producers)) {
-		if a, b := &before.Producers[i], &after.Producers[i]; a.ClientVersion != b.ClientVersion && a.Config.Linger != b.Config.Linger {
+		a, b := &before.Producers[i], &after.Producers[i]
+		if a.ClientVersion != b.ClientVersion && a.Config.Linger != b.Config.Linger {
 			return []string{fmt.Sprintf("Java clients are upgraded with the cluster, which changes the default linger.ms from %d to %d. "+
 				"To upgrade only the brokers, set the producers' client_version.", a.Config.Linger.Milliseconds(), b.Config.Linger.Milliseconds())}
 		}

@@ -59,7 +59,8 @@ func TestLongValuesGetShortNames(t *testing.T) {
 func TestOptionNamesAreDistinctAndHaveNoCommas(t *testing.T) {
 	t.Parallel()
 	keys := []string{"topics.a.replication_factor", "topics.b.replication_factor", "consumers.g.autoscaler.max"}
-	if got, want := VariantNames(keys, [][]string{{"2", "3", "8"}})[0], "a.RF=2 with b.RF=3 and autoscaler.max=8"; got != want {
+	got, want := VariantNames(keys, [][]string{{"2", "3", "8"}})[0], "a.RF=2 with b.RF=3 and autoscaler.max=8"
+	if got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -97,7 +98,8 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 		{"members: 6", "target_tracking", "{kind: target_tracking, min: 1, max: 40, metric: records_per_second, target: 1750/s}"},
 	} {
 		changes, note := AutoscalerOverrides(scenarioWithGroup(t, c.groupConfig), "consumers.g.autoscaler.kind", c.kind)
-		if last := "consumers.g.autoscaler=" + c.want; len(changes) == 0 || changes[len(changes)-1] != last || !strings.Contains(note, c.want) {
+		last := "consumers.g.autoscaler=" + c.want
+		if len(changes) == 0 || changes[len(changes)-1] != last || !strings.Contains(note, c.want) {
 			t.Errorf("%s becomes %q (%s), want %s", c.groupConfig, changes, note, last)
 			continue
 		}
@@ -109,7 +111,8 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 			}
 			sets = append(sets, o)
 		}
-		if _, problems := scenarios.Parse("s.yaml", []byte(scenarioWithGroup(t, c.groupConfig).Text), sets); len(problems) > 0 {
+		_, problems := scenarios.Parse("s.yaml", []byte(scenarioWithGroup(t, c.groupConfig).Text), sets)
+		if len(problems) > 0 {
 			t.Errorf("%s is no scenario: %v", c.want, problems)
 		}
 	}

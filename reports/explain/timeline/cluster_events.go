@@ -39,13 +39,15 @@ func (tl *builder) addClusterSteps(p int32, from, to time.Duration, offset int64
 func (tl *builder) addProcessEventSteps(p int32, w timeWindow) {
 	ongoing := tl.ongoingOutageEventIndexes(p, w.from)
 	for i := range tl.ProcessEvents {
-		if event := &tl.ProcessEvents[i]; tl.isReplicaOrController(p, event.Node) && (w.contains(event.At) || event.At <= w.from && ongoing[i]) {
+		event := &tl.ProcessEvents[i]
+		if tl.isReplicaOrController(p, event.Node) && (w.contains(event.At) || event.At <= w.from && ongoing[i]) {
 			tl.addBackgroundStep(event.At, "%s", tl.describeProcessEvent(event))
 		}
 	}
 	for i := range tl.Faults {
 		f := &tl.Faults[i]
-		if open := f.At <= w.from && f.IsStart && !tl.hasFaultEnded(i, w.from); tl.faultNeedsTimelineStep(p, f) && (w.contains(f.At) || open) {
+		open := f.At <= w.from && f.IsStart && !tl.hasFaultEnded(i, w.from)
+		if tl.faultNeedsTimelineStep(p, f) && (w.contains(f.At) || open) {
 			tl.addBackgroundStep(f.At, "%s", tl.describeFaultEvent(f))
 		}
 	}
@@ -146,7 +148,8 @@ func (tl *builder) describeTruncation(c *eventlog.Truncation, offset int64) stri
 func (tl *builder) wasLeaderInSameEpoch(i int) bool {
 	r := &tl.ReplicaRoleChanges[i]
 	for k := range tl.ReplicaRoleChanges[:i] {
-		if o := &tl.ReplicaRoleChanges[k]; o.IsLeader && o.Partition == r.Partition && o.Broker == r.Broker && o.LeaderEpoch == r.LeaderEpoch {
+		o := &tl.ReplicaRoleChanges[k]
+		if o.IsLeader && o.Partition == r.Partition && o.Broker == r.Broker && o.LeaderEpoch == r.LeaderEpoch {
 			return true
 		}
 	}
@@ -308,7 +311,8 @@ func (tl *builder) hasFaultEnded(i int, at time.Duration) bool {
 	f := &tl.Faults[i]
 	kind := tl.Spec.Faults[f.ScenarioFaultIndex].Kind
 	for k := i + 1; k < len(tl.Faults); k++ {
-		if o := &tl.Faults[k]; o.At <= at && o.ScenarioFaultIndex == f.ScenarioFaultIndex && o.Node == f.Node && !o.IsStart {
+		o := &tl.Faults[k]
+		if o.At <= at && o.ScenarioFaultIndex == f.ScenarioFaultIndex && o.Node == f.Node && !o.IsStart {
 			return true
 		}
 	}

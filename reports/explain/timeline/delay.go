@@ -25,7 +25,8 @@ func (tl *builder) addStall() bool {
 	tl.Title = fmt.Sprintf("Writes to %s stalled for %s (from %s to %s), the longest stall of its topic in this %s.",
 		tl.Partitions[p].Name, format.Duration(s.To-s.From), formatTime(s.From), formatTime(s.To), tl.runNoun())
 	tl.addStallStartStep(p, s)
-	if id, count := tl.pendingRecords(s.To, func(r *eventlog.Record) bool { return tl.Batches[r.Batch].Partition == p }); count > 0 {
+	id, count := tl.pendingRecords(s.To, func(r *eventlog.Record) bool { return tl.Batches[r.Batch].Partition == p })
+	if count > 0 {
 		which := "the oldest of " + format.Count(count, "record") + " that wait"
 		if count == 1 {
 			which = "the only record that waits"
@@ -47,7 +48,8 @@ func formatTime(at time.Duration) string {
 // addStallStartStep adds the event that marks the start of a stall.
 func (tl *builder) addStallStartStep(p int32, s eventlog.ProduceStall) {
 	for i := range tl.BatchCompletions {
-		if e := &tl.BatchCompletions[i]; e.At == s.From && e.Outcome == eventlog.Acked && tl.Batches[e.Batch].Partition == p {
+		e := &tl.BatchCompletions[i]
+		if e.At == s.From && e.Outcome == eventlog.Acked && tl.Batches[e.Batch].Partition == p {
 			tl.addStep(s.From, "the last acknowledgement of %s before the stall", tl.Partitions[p].Name)
 			return
 		}
@@ -121,7 +123,8 @@ func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord
 		}
 	}
 	consider := func(x eventlog.ProcessedRecord) {
-		if age := x.At - tl.Records[x.Record].At; !isDone[identify(x.Record)] && age > longestAge && x.At >= tl.Spec.Warmup {
+		age := x.At - tl.Records[x.Record].At
+		if !isDone[identify(x.Record)] && age > longestAge && x.At >= tl.Spec.Warmup {
 			longest, longestAge = x, age
 		}
 		isDone[identify(x.Record)] = true

@@ -30,7 +30,8 @@ func (tl *builder) addConsumerGroupSteps(group, p int32, from, to time.Duration)
 		}
 	}
 	for i := range tl.ConsumerPositionChanges {
-		if x := &tl.ConsumerPositionChanges[i]; w.contains(x.At) && x.Partition == p && tl.isMemberOf(x.Member, group) {
+		x := &tl.ConsumerPositionChanges[i]
+		if w.contains(x.At) && x.Partition == p && tl.isMemberOf(x.Member, group) {
 			tl.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", tl.MemberName(x.Member),
 				tl.Partitions[p].Name, format.Int(x.Offset), tl.Spec.Groups[group].Vocabulary().Fill(describePositionSource(x.Source)))
 		}

@@ -117,7 +117,8 @@ func (tl *builder) findLeaderWithoutBatch(a *eventlog.LeaderAppend, changes []ba
 
 // addFollowerStep adds the fetch with which a follower replicated a batch, or its last one up to the given time.
 func (tl *builder) addFollowerStep(broker int32, a *eventlog.LeaderAppend, changes []batchReplicaChange, until time.Duration) {
-	if i := slices.IndexFunc(changes, func(c batchReplicaChange) bool { return c.broker == broker && c.wasAppended }); i >= 0 {
+	i := slices.IndexFunc(changes, func(c batchReplicaChange) bool { return c.broker == broker && c.wasAppended })
+	if i >= 0 {
 		tl.addStep(changes[i].at, "broker %d replicates it", tl.ServerID(broker))
 	} else if last := tl.lastFollowerFetch(a.Partition, broker, until); last != nil && last.EndOffset <= a.BaseOffset {
 		tl.addStep(last.At, "broker %d replicates %s up to offset %s, its last fetch before this record",
@@ -260,7 +261,8 @@ func (tl *builder) crashTimeOf(node int32, at time.Duration) (died time.Duration
 		switch {
 		case l.Node != node:
 		case l.At <= at:
-			if down = l.Kind == eventlog.Killed; down {
+			down = l.Kind == eventlog.Killed
+			if down {
 				died = l.At
 			}
 		case l.Kind == eventlog.Killed && !down:

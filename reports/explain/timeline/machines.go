@@ -21,7 +21,8 @@ func Machines(s *eventlog.Log) []result.Machine {
 	large := int(s.BrokerCount+s.ControllerCount) > maxDiagramMachines
 	for node := range s.BrokerCount + s.ControllerCount {
 		m := result.Machine{Name: s.NodeName(node), Outcome: describeNodeFailures(s, node)}
-		if m.Rack = rackOf(s, node); m.Rack != "" {
+		m.Rack = rackOf(s, node)
+		if m.Rack != "" {
 			m.Rack = s.NameInCluster(m.Rack, s.ClusterOf(node))
 		}
 		if (m.Outcome != "" || !large) && len(all) < maxDiagramMachines {
@@ -101,7 +102,8 @@ func isNodeIsolatedByFault(s *eventlog.Log, f *eventlog.Fault, node int32) bool 
 		if other == node || s.ClusterOf(other) != s.ClusterOf(node) {
 			continue
 		}
-		if peers++; f.AffectsLink(node, other) {
+		peers++
+		if f.AffectsLink(node, other) {
 			unreachable++
 		}
 	}

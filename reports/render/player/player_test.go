@@ -100,7 +100,8 @@ func checkOutageIsPlayedSlowly(t *testing.T, page *browser.Page) {
 	page.Click("[data-action=play]")
 	page.WaitUntil("framesInPause >= 5 || " + currentTime + " > 9 * 3600")
 	var frames int
-	if page.Eval("framesInPause", &frames); frames < 5 {
+	page.Eval("framesInPause", &frames)
+	if frames < 5 {
 		t.Errorf("%d frames show the pause", frames)
 	}
 }
@@ -158,7 +159,8 @@ func checkSelection(t *testing.T, page *browser.Page) {
 		page.Click(selector)
 	}
 	var got string
-	if page.Eval("selected.join()", &got); got != "broker 2 at 2.5,rack a at 2.5,member 1 of g at 2.5" {
+	page.Eval("selected.join()", &got)
+	if got != "broker 2 at 2.5,rack a at 2.5,member 1 of g at 2.5" {
 		t.Errorf("selected %q", got)
 	}
 }

@@ -156,7 +156,8 @@ func rankBroker(n *playback.Node, partitions []playback.Partition) []int64 {
 // countReplicas returns how many of the partitions a broker ever leads, and how many it hosts.
 func countReplicas(n *playback.Node, partitions []playback.Partition) (led, hosted int64) {
 	for i := range partitions {
-		if p := &partitions[i]; p.Cluster == n.Cluster && slices.ContainsFunc(p.Replicas, func(r playback.Replica) bool { return r.Broker == n.ID }) {
+		p := &partitions[i]
+		if p.Cluster == n.Cluster && slices.ContainsFunc(p.Replicas, func(r playback.Replica) bool { return r.Broker == n.ID }) {
 			led, hosted = led+whileIn(p.Leader, int64(n.ID)).Peak().Value, hosted+1
 		}
 	}

@@ -91,7 +91,8 @@ func (n *narrator) addLoss(l playback.Loss) {
 		if count == 1 {
 			subject = "1 record was "
 		}
-		if until := n.clock.Format(at.Duration()); at-t[first].At > 1000 && until != n.clock.Format(t[first].At.Duration()) {
+		until := n.clock.Format(at.Duration())
+		if at-t[first].At > 1000 && until != n.clock.Format(t[first].At.Duration()) {
 			subject, at = "Between "+n.clock.Format(t[first].At.Duration())+" and "+until+", "+subject, t[first].At
 		}
 		n.addText(at, playback.LossEvent, subject+describeLoss(l.Metric)+".")

@@ -15,7 +15,8 @@ func TestThinningKeepsPeaksEndsAndValuesAtEvents(t *testing.T) {
 	lag[4321].Value = 500
 	s := &playback.Scene{End: 10_000, Events: []playback.Event{{At: 777}}, Groups: []playback.Group{{Lag: lag}, {Lag: lag}}}
 	thin(s, 100)
-	if got := s.Groups[1].Lag; len(got) > 50 || got.Peak() != lag.Peak() || got.Last() != lag.Last() || got.At(777) != lag.At(777) {
+	got := s.Groups[1].Lag
+	if len(got) > 50 || got.Peak() != lag.Peak() || got.Last() != lag.Last() || got.At(777) != lag.At(777) {
 		t.Errorf("got %d points: %v", len(got), got)
 	}
 }

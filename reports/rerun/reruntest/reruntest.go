@@ -66,7 +66,8 @@ func simulate(tb testing.TB, text, model string, overrides []scenario.Override, 
 func (c *Case) Subject(tb testing.TB, metric string) *result.Subject {
 	tb.Helper()
 	s := &result.Subject{Metric: metric, Statistic: wait.Max, Run: 1}
-	if s.Objective = slices.IndexFunc(c.Set.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() }); s.Objective >= 0 {
+	s.Objective = slices.IndexFunc(c.Set.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() })
+	if s.Objective >= 0 {
 		s.Statistic = wait.StatisticOf(&c.Spec.Objectives[s.Objective])
 		if metric == "" {
 			s.Metric = c.Spec.Objectives[s.Objective].Metric
@@ -75,7 +76,8 @@ func (c *Case) Subject(tb testing.TB, metric string) *result.Subject {
 	if s.Metric == "" {
 		tb.Fatal("no objective is missed")
 	}
-	if s.Wait = c.Set.MeasuredWait(s.Metric, s.Statistic); s.Wait != nil {
+	s.Wait = c.Set.MeasuredWait(s.Metric, s.Statistic)
+	if s.Wait != nil {
 		s.Metric, s.Run = s.Wait.Metric, s.Wait.Run
 		return s
 	}

@@ -56,7 +56,8 @@ func TestPartitionsCostCPUInEveryModel(t *testing.T) {
 	added := func(model string) float64 {
 		return busyCores(t, model, "topics.t.partitions=1200") - busyCores(t, model)
 	}
-	if batch, flow, planned := added("batch"), added("flow"), added(planCommand); batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
+	batch, flow, planned := added("batch"), added("flow"), added(planCommand)
+	if batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
 		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan", batch, flow, planned)
 	}
 }

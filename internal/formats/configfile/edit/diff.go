@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // isSensitive reports whether a line may hold a secret: it names one, or it is the value of a name
@@ -82,7 +82,8 @@ func writeHunk(out *bytes.Buffer, lines []line, h hunk) {
 	}
 	fmt.Fprintf(out, "@@ -%d,%d +%d,%d @@\n", countOriginal(lines[:h.start])+1, countOriginal(lines[h.start:h.end]), h.start+1, h.end-h.start)
 	write := func(mark, text string) {
-		if out.WriteString(mark + text); !strings.HasSuffix(text, "\n") {
+		out.WriteString(mark + text)
+		if !strings.HasSuffix(text, "\n") {
 			out.WriteString("\n\\ No newline at end of file\n")
 		}
 	}

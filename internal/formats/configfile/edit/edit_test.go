@@ -32,7 +32,8 @@ func TestReplaceKeepsTheRestOfTheLine(t *testing.T) {
 	} {
 		files := NewFiles()
 		files.Open(c.file, c.before)
-		if files.Replace(configfile.Location{File: c.file, Line: 1}, c.name, c.value, nil); files.Text(c.file, "") != c.after {
+		files.Replace(configfile.Location{File: c.file, Line: 1}, c.name, c.value, nil)
+		if files.Text(c.file, "") != c.after {
 			t.Errorf("got %q, want %q", files.Text(c.file, ""), c.after)
 		}
 	}
@@ -49,7 +50,8 @@ func TestReplaceValueChangesKeysWithAnyName(t *testing.T) {
 	} {
 		files := NewFiles()
 		files.Open("f", before)
-		if files.ReplaceValue(configfile.Location{File: "f", Line: 1}, "1", "3", nil); files.Text("f", "") != after {
+		files.ReplaceValue(configfile.Location{File: "f", Line: 1}, "1", "3", nil)
+		if files.Text("f", "") != after {
 			t.Errorf("got %q, want %q", files.Text("f", ""), after)
 		}
 	}

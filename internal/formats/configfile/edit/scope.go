@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file finds out whether an edit changes anything but the intended settings. A value reaches other places
@@ -48,7 +48,8 @@ func NewScope(names ...string) *Scope {
 	s := &Scope{}
 	var patterns []string
 	for _, name := range names {
-		if family := FamilyOf(name); !s.Includes(name) {
+		family := FamilyOf(name)
+		if !s.Includes(name) {
 			s.families, patterns = append(s.families, family), append(patterns, cmp.Or(spellings[family], keyPattern(name)))
 		}
 	}
@@ -97,7 +98,8 @@ func (s *Scope) followReferences(names []string, isHCL bool, texts map[string]st
 		for file, text := range texts { // order: only the set of names and the count matter
 			for _, offset := range findReferences(text, names[i], isHCL && isTerraform(file)) {
 				p := placeOf(text, offset)
-				if count++; !s.isAt(p) && p.key != "condition" { // Terraform validates a variable with a condition.
+				count++
+				if !s.isAt(p) && p.key != "condition" { // Terraform validates a variable with a condition.
 					return count, false
 				}
 				if !slices.Contains(names, p.key) && p.key != "condition" && (isHCL || p.key != "replicas") {

@@ -91,7 +91,8 @@ func (offlineTransport) RoundTrip(*http.Request) (*http.Response, error) {
 func exitAtMemoryLimit(ticks <-chan time.Time) {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for range ticks {
-		if metrics.Read(samples); samples[0].Value.Uint64()-samples[1].Value.Uint64() > maxMemoryBytes {
+		metrics.Read(samples)
+		if samples[0].Value.Uint64()-samples[1].Value.Uint64() > maxMemoryBytes {
 			exit(exitOutOfMemory)
 		}
 	}

@@ -183,7 +183,8 @@ func (h *helmRun) render() response {
 	var result response
 	size := 0
 	for _, t := range h.templates {
-		if size += len(output[t.name]); size > maxOutputBytes {
+		size += len(output[t.name])
+		if size > maxOutputBytes {
 			return overLimit(t.source, "the limit of 32 MiB on the output of a chart")
 		}
 		text, placeholder := removePlaceholderLines(output[t.name])
@@ -194,7 +195,8 @@ func (h *helmRun) render() response {
 			h.fail(configfile.Location{File: t.source}, "a required value is not set")
 		}
 		for part := range strings.SplitSeq("\n"+text, "\n---") {
-			if part = withoutEmptyLines(strings.TrimLeft(part, " \t")); !isRelevant(part) {
+			part = withoutEmptyLines(strings.TrimLeft(part, " \t"))
+			if !isRelevant(part) {
 				result.leaveOut(part)
 				continue
 			}
@@ -213,7 +215,8 @@ func (h *helmRun) render() response {
 func withoutEmptyLines(text string) string {
 	var out strings.Builder
 	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, " \t\r\n"); line != "" && line[0] != '#' {
+		line = strings.TrimRight(line, " \t\r\n")
+		if line != "" && line[0] != '#' {
 			out.WriteString(line + "\n")
 		}
 	}
@@ -226,7 +229,8 @@ func (h *helmRun) renderHalves(templates []template, err error, output map[strin
 	if len(templates) == 1 {
 		reason := "the template rejects these values with `fail`"
 		rendered, lintErr := h.execute(engine.Engine{LintMode: true}, templates) // LintMode ignores `fail`.
-		if output[templates[0].name] = rendered[templates[0].name]; lintErr != nil {
+		output[templates[0].name] = rendered[templates[0].name]
+		if lintErr != nil {
 			err, reason = lintErr, h.explain(lintErr)
 		}
 		h.fail(h.locate(err, templates[0].source), reason)

@@ -73,7 +73,8 @@ func (j *HelmfileJob) run(texts map[string]string) response {
 		case h.current < 0:
 			return failed(configfile.Location{}, "the template has only definitions")
 		}
-		if h.steps[h.current].disable(); changesValues {
+		h.steps[h.current].disable()
+		if changesValues {
 			data = h.data()
 		}
 	}
@@ -131,7 +132,8 @@ func (h *helmfileRun) addSteps(list *parse.ListNode, scope string) {
 			guardOperands(n.Pipe)
 		case *parse.IfNode:
 			// A comparison with an empty variable would select the branch for a developer's machine.
-			if condition := n.Pipe.String(); regex.Cached(`\b(?:eq|ne) .*\(env "`).MatchString(condition) && !strings.Contains(condition, "default") {
+			condition := n.Pipe.String()
+			if regex.Cached(`\b(?:eq|ne) .*\(env "`).MatchString(condition) && !strings.Contains(condition, "default") {
 				h.steps[len(h.steps)-1].disable()
 			}
 			h.addBranches(&n.BranchNode, scope)
@@ -202,7 +204,8 @@ func (w *stepWriter) Write(p []byte) (int, error) {
 	text, h := string(p), w.run
 	if index, isMark := strings.CutPrefix(text, stepMark); isMark {
 		h.current, _ = strconv.Atoi(index) // addSteps has written the number.
-		switch w.line = h.steps[h.current].line; {
+		w.line = h.steps[h.current].line
+		switch {
 		case !h.steps[h.current].isGone:
 		case regex.Cached(`: +["']?$`).MatchString(w.lastLine()) && !strings.Contains(h.steps[h.current].source, "\n"):
 			w.writeLine(release.UnknownOutput)
@@ -250,15 +253,18 @@ func (w *stepWriter) writeLine(line string) {
 	if last := &w.Lines[len(w.Lines)-1]; strings.TrimSpace(line) != "" && (last.Line == 0 || s.source != "") {
 		*last = release.TemplateLine{Line: w.line, Action: s.source, Scope: s.scope}
 	}
-	if w.text.WriteString(line); strings.HasSuffix(line, "\n") {
-		if w.Lines = append(w.Lines, release.TemplateLine{}); s.source == "" {
+	w.text.WriteString(line)
+	if strings.HasSuffix(line, "\n") {
+		w.Lines = append(w.Lines, release.TemplateLine{})
+		if s.source == "" {
 			w.line++
 		}
 	}
 }
 
 func (w *stepWriter) skip() {
-	if part := (release.TemplateLine{Line: w.line, Action: w.run.steps[w.run.current].source}); !slices.Contains(w.Skipped, part) {
+	part := (release.TemplateLine{Line: w.line, Action: w.run.steps[w.run.current].source})
+	if !slices.Contains(w.Skipped, part) {
 		w.Skipped = append(w.Skipped, part)
 	}
 }
@@ -273,7 +279,8 @@ func (h *helmfileRun) executeNested(t *gotemplate.Template, data any) (string, e
 	out.Lines, h.current = make([]release.TemplateLine, 1), -1
 	h.depth++
 	err := t.Execute(out, data)
-	if h.depth--; err == nil && len(out.Skipped) > 0 || err != nil && h.current < 0 {
+	h.depth--
+	if err == nil && len(out.Skipped) > 0 || err != nil && h.current < 0 {
 		h.current = caller
 		return "", errUnknown
 	}

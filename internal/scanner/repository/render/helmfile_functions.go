@@ -69,7 +69,8 @@ func getAtPath(dotted string, arguments ...any) (any, error) {
 	for key := range strings.SplitSeq(dotted, ".") {
 		parent, _ := value.(map[string]any) // Any other value has no keys.
 		var found bool
-		if value, found = parent[key]; !found && len(arguments) > 1 {
+		value, found = parent[key]
+		if !found && len(arguments) > 1 {
 			return arguments[0], nil
 		} else if !found {
 			return nil, errUnknown

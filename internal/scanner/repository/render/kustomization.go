@@ -109,7 +109,8 @@ func indexLines(n *yaml.Node, lines map[string]int) {
 // spendOnExpansion returns what remains of a number of bytes after the aliases of a node are expanded. It stops below 0.
 func spendOnExpansion(n *yaml.Node, remaining int) int {
 	const bytesPerNode = 64
-	if remaining -= bytesPerNode + len(n.Value); n.Alias != nil && remaining >= 0 {
+	remaining -= bytesPerNode + len(n.Value)
+	if n.Alias != nil && remaining >= 0 {
 		return spendOnExpansion(n.Alias, remaining)
 	}
 	for i := 0; i < len(n.Content) && remaining >= 0; i++ {

@@ -119,7 +119,8 @@ func (j *KustomizeJob) run(texts map[string]string) response {
 			result.Failures = append(result.Failures, Failure{configfile.Location{File: d.Source}, "Kustomize cannot write the resource"})
 			continue
 		}
-		if d.Text = string(text); j.Variables != "" && !strings.Contains(d.Text, "fluxcd.io/substitute: disabled") {
+		d.Text = string(text)
+		if j.Variables != "" && !strings.Contains(d.Text, "fluxcd.io/substitute: disabled") {
 			d.Text = substitute(d.Text)
 		}
 		result.Documents = append(result.Documents, d)
@@ -134,7 +135,8 @@ func (k *kustomizeRun) build(j *KustomizeJob, texts map[string]string) (resmap.R
 		k.fs.add(path.Join(mountPoint, name), trimLines(texts[name]))
 	}
 	// Each level of kustomizations takes time that grows with the square of the number of resources.
-	if k.root = path.Join(mountPoint, j.Folder); texts[j.Overlay] != "" {
+	k.root = path.Join(mountPoint, j.Folder)
+	if texts[j.Overlay] != "" {
 		k.fs.add(wrapperFolder+"/kustomization.yaml", wrap(".."+k.root, texts[j.Overlay]))
 		k.root = wrapperFolder
 	}

@@ -56,7 +56,8 @@ func (s wordSet) with(text string) wordSet {
 			bit := hash.Sum32() % uint32(len(s)*64)
 			s[bit/64] |= 1 << (bit % 64)
 		}
-		if start = i; !isLetter {
+		start = i
+		if !isLetter {
 			start++
 		}
 	}

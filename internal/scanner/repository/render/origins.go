@@ -60,7 +60,8 @@ func newTracer(job Job, documents []document) *tracer {
 		byValue: map[[2]string][]*line{}, byFile: map[keyInFile][]*line{}, byLiteral: map[string][]site{},
 	}
 	for i, f := range job.Files {
-		if t.fileIndex[f.Path] = i; f.IsUntraced || path.Ext(f.Path) == ".tgz" {
+		t.fileIndex[f.Path] = i
+		if f.IsUntraced || path.Ext(f.Path) == ".tgz" {
 			continue
 		}
 		t.copiesValues = t.copiesValues || clue.ContainsAny(f.Text, "replacements:", "ReplacementTransformer", "objref:")
@@ -180,7 +181,8 @@ func isSetting(l *line) bool {
 	if len(l.literals) == 0 {
 		return false
 	}
-	if _, _, isNumber := splitNumber(l.literals[0].text); isNumber && (strings.Contains(l.path, ".values") || strings.Contains(l.path, ".substitute")) {
+	_, _, isNumber := splitNumber(l.literals[0].text)
+	if isNumber && (strings.Contains(l.path, ".values") || strings.Contains(l.path, ".substitute")) {
 		return true
 	}
 	text := strings.ToLower(l.label + l.text)
@@ -309,7 +311,8 @@ func chooseChanges(targets []target, round, width int) map[site]string {
 	changes := map[site]string{}
 	for _, target := range targets {
 		for i, s := range target.candidates {
-			if _, _, isNumber := splitNumber(s.literal.text); changes[s] == "" && (isNumber && i < width || !isNumber && i == round) {
+			_, _, isNumber := splitNumber(s.literal.text)
+			if changes[s] == "" && (isNumber && i < width || !isNumber && i == round) {
 				changes[s] = changeLiteral(s.literal.text, len(changes)+1)
 			}
 		}

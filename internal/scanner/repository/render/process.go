@@ -66,7 +66,8 @@ func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Outpu
 	out := result.Output
 	if len(result.Documents) > 0 {
 		t := newTracer(job, result.Documents)
-		if t.confirm(run); !job.IsUnconfirmed {
+		t.confirm(run)
+		if !job.IsUnconfirmed {
 			t.traceStorageSwitches(run, len(out.Failures))
 		}
 		out.Text, out.Origins = t.output()
@@ -118,7 +119,8 @@ func (c *child) exchange(request []byte) (result response, running string, err e
 	_, err = c.stdin.Write(request)
 	for err == nil {
 		var line string
-		if line, err = c.stdout.ReadString('\n'); line == "\n" {
+		line, err = c.stdout.ReadString('\n')
+		if line == "\n" {
 			err = gob.NewDecoder(c.stdout).Decode(&result)
 			break
 		}

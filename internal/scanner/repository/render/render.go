@@ -140,7 +140,8 @@ func (r *Renderer) Render(ctx context.Context, jobs []Job) ([]*Output, error) {
 		group.Go(func() { b.work(limited, &r.workers[i], &r.builds) })
 	}
 	group.Wait()
-	if r.spent += time.Since(start); ctx.Err() != nil {
+	r.spent += time.Since(start)
+	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	if r.outputs == nil {
@@ -184,7 +185,8 @@ func (b *batch) take() (index int, ok bool) {
 	defer b.mutex.Unlock()
 	for b.next < len(b.jobs) {
 		index, b.next = b.next, b.next+1
-		if b.skipAfterRunaway(index); b.outputs[index] == nil {
+		b.skipAfterRunaway(index)
+		if b.outputs[index] == nil {
 			return index, true
 		}
 	}
@@ -195,7 +197,8 @@ func (b *batch) take() (index int, ok bool) {
 // do not use up the time of other charts.
 func (b *batch) skipAfterRunaway(index int) {
 	for i, out := range b.outputs[:index] {
-		if own, other := b.jobs[index].Helm, b.jobs[i].Helm; out != nil && out.IsOverLimit && own != nil && other != nil && own.Chart == other.Chart {
+		own, other := b.jobs[index].Helm, b.jobs[i].Helm
+		if out != nil && out.IsOverLimit && own != nil && other != nil && own.Chart == other.Chart {
 			b.outputs[index] = out
 		}
 	}

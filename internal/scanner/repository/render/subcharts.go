@@ -96,7 +96,8 @@ func isDisabled(root *chart.Chart, name string, values map[string]any) (found bo
 // lookUp returns the value at a path with dots. isSet is also true if a null or a scalar replaces a map on the path.
 func lookUp(values map[string]any, path string) (value any, isSet bool) {
 	key, rest, isNested := strings.Cut(path, ".")
-	if value, isSet = values[key]; !isNested {
+	value, isSet = values[key]
+	if !isNested {
 		return value, isSet
 	}
 	if nested, isMap := value.(map[string]any); isMap {

@@ -100,7 +100,8 @@ func definitionsIn(text []byte) []byte {
 		case keyword != "end":
 			depth++
 		default:
-			if depth--; depth == 0 && start >= 0 {
+			depth--
+			if depth == 0 && start >= 0 {
 				out, start = append(out, text[start:at[1]]...), -1
 			}
 		}

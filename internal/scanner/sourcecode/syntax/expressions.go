@@ -48,7 +48,8 @@ func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 		return target
 	}
 	p.inValue = true
-	if n.Right = p.expression(); target.Kind == List && p.language.Platform() == JavaScript {
+	n.Right = p.expression()
+	if target.Kind == List && p.language.Platform() == JavaScript {
 		p.destructure(target.Items, n.Right)
 		return n.Right
 	}
@@ -60,7 +61,8 @@ func (p *parser) conditional() *Node {
 	switch {
 	case p.is(Python) && p.peek().isOneOf("if") && (!p.peek().startsLine || p.mode != statements):
 		p.next++
-		if test := p.binary(1); p.accept("else") {
+		test := p.binary(1)
+		if p.accept("else") {
 			return p.choice(test, n, p.expression())
 		}
 	case !p.is(Kotlin, Scala) && p.accept("?"):
@@ -249,7 +251,8 @@ func (p *parser) goCollectionType() *Node {
 		p.next = p.after(p.next)
 	}
 	qualifier, name := "", p.peek().text
-	if p.next++; p.accept(".") {
+	p.next++
+	if p.accept(".") {
 		qualifier, name = name, p.peek().text
 		p.next++
 	} else if HasWord("interface struct", name) {
@@ -276,7 +279,8 @@ func (p *parser) postfixed(n *Node, isNew bool) *Node {
 		}
 		switch t := p.peek(); {
 		case p.accept(". ?. ::"):
-			if p.next = p.afterTypeArguments(p.next); p.peek().kind == wordToken {
+			p.next = p.afterTypeArguments(p.next)
+			if p.peek().kind == wordToken {
 				n = p.name(n)
 			}
 		case t.isOneOf("{") && p.hasInitializer(n, isNew):

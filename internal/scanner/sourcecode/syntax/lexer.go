@@ -155,7 +155,8 @@ func (l *lexer) convert(ctx context.Context, next chroma.Iterator, language Lang
 		if isString != inString || !isString && t.Type.InCategory(chroma.Comment) {
 			l.flush(start, inString)
 		}
-		switch inString = isString; {
+		inString = isString
+		switch {
 		case language == Go && t.Value == "`":
 			inRawString = !inRawString
 		case t.Type == chroma.LiteralStringInterpol:
@@ -166,7 +167,8 @@ func (l *lexer) convert(ctx context.Context, next chroma.Iterator, language Lang
 		if !isString && t.Type.InCategory(chroma.Comment) {
 			l.advance(end)
 		}
-		if words = countWords(words, t); words > maxWordRun || l.isOpenComment(t, start, isString) {
+		words = countWords(words, t)
+		if words > maxWordRun || l.isOpenComment(t, start, isString) {
 			return errMalformed
 		}
 		if err := l.checkLimits(t); err != nil {
@@ -182,7 +184,8 @@ func (l *lexer) checkLimits(t chroma.Token) error {
 	if t.Type == chroma.Punctuation || t.Type == chroma.Operator {
 		l.nesting += strings.Count(t.Value, "(") - strings.Count(t.Value, ")")
 	}
-	if l.count++; l.count > MaxTokens {
+	l.count++
+	if l.count > MaxTokens {
 		return ErrTooManyTokens
 	}
 	if l.nesting > maxParentheses {

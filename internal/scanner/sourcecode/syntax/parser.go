@@ -52,7 +52,8 @@ func Parse(ctx context.Context, path, text string) (*File, error) {
 		return nil, err
 	}
 	p := &parser{file: f, language: f.Language, tokens: tokens}
-	if p.sequence(len(tokens), statements); p.isTooDeep {
+	p.sequence(len(tokens), statements)
+	if p.isTooDeep {
 		return nil, errTooDeep
 	}
 	f.Skipped = p.skippedCalls()
@@ -129,7 +130,8 @@ func adopt(n *Node) *Node {
 
 // enter counts a level of nesting, and reports whether it is allowed. The caller decrements depth.
 func (p *parser) enter() bool {
-	if p.depth++; p.depth > maxDepth {
+	p.depth++
+	if p.depth > maxDepth {
 		p.isTooDeep = true
 	}
 	if p.isTooDeep {
@@ -190,7 +192,8 @@ func (p *parser) annotations() (all []*Node) {
 			if p.at(p.next+1).isOneOf(":") && p.is(Kotlin) { // @field:Value
 				p.next += 2
 			}
-			if n = p.name(n); !p.accept(".") {
+			n = p.name(n)
+			if !p.accept(".") {
 				break
 			}
 		}
@@ -328,7 +331,8 @@ func (p *parser) afterTypeArguments(i int) int {
 		case t.isOneOf("<"):
 			depth++
 		case t.isOneOf(">"):
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return k + 1
 			}
 		case t.kind != wordToken && !t.isOneOf(", . ? [ * : & | {"):

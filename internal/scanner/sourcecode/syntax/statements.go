@@ -76,7 +76,8 @@ func (p *parser) caseLabel() {
 func (p *parser) multipleAssignment() *Node {
 	target := p.name(nil)
 	for p.accept(",") && p.peek().kind == wordToken {
-		if other := p.name(nil); p.at(p.next + 1).isOneOf("range") {
+		other := p.name(nil)
+		if p.at(p.next + 1).isOneOf("range") {
 			target = other
 		}
 	}
@@ -173,7 +174,8 @@ func (p *parser) returnStatement() *Node {
 
 func (p *parser) ifStatement() *Node {
 	d := &Decision{Test: p.header()}
-	if d.add(p.alternative(p.body)); d.Test != nil {
+	d.add(p.alternative(p.body))
+	if d.Test != nil {
 		d.Test.Decision = d
 	}
 	if p.peek().isOneOf(";") && p.at(p.next+1).isOneOf("else") {
@@ -245,7 +247,8 @@ func (p *parser) goType() *Node {
 // keywordFunction parses a function that starts with func, fun, def or function.
 func (p *parser) keywordFunction() *Node {
 	p.next++
-	if following := p.after(p.next); p.is(Go) && p.peek().isOneOf("(") && p.at(following).kind == wordToken && p.at(following+1).isOneOf("(") {
+	following := p.after(p.next)
+	if p.is(Go) && p.peek().isOneOf("(") && p.at(following).kind == wordToken && p.at(following+1).isOneOf("(") {
 		p.next = following // the receiver
 	}
 	name, isExtension := "", p.is(Scala) && p.scope == nil // At the top level, Scala 3 mostly has extensions.
@@ -282,14 +285,16 @@ func (p *parser) function(name string) *Node {
 	outer := p.state
 	n := p.add(&Node{Kind: Function, Text: name})
 	p.scope, p.isClassBody = n, false
-	if p.next = p.afterTypeArguments(p.next); p.peek().isOneOf("(") {
+	p.next = p.afterTypeArguments(p.next)
+	if p.peek().isOneOf("(") {
 		n.IsExtension = p.is(CSharp) && p.at(p.next+1).isOneOf("this")
 		n.Items = p.group(declarations)
 	}
 	if len(n.Items) > 0 && p.is(Python) && HasWord("self cls", n.Items[0].Left.Text) {
 		n.Items = n.Items[1:]
 	}
-	if p.skipToBody("{ = =>"); p.accept("= =>") {
+	p.skipToBody("{ = =>")
+	if p.accept("= =>") {
 		p.expressionBody(n)
 	} else if p.peek().isOneOf("{") {
 		n.Right = p.block()
@@ -300,7 +305,8 @@ func (p *parser) function(name string) *Node {
 
 func (p *parser) expressionBody(function *Node) {
 	p.inValue = true
-	if function.Right = p.body(); function.Right.Kind != Block || p.is(Scala) {
+	function.Right = p.body()
+	if function.Right.Kind != Block || p.is(Scala) {
 		function.Results = append(function.Results, function.Right)
 	}
 }
@@ -332,7 +338,8 @@ func (p *parser) lambda() *Node {
 	}
 	outer := p.state
 	n := p.add(&Node{Kind: Function})
-	if p.scope = n; p.peek().isOneOf("(") {
+	p.scope = n
+	if p.peek().isOneOf("(") {
 		n.Items = p.group(declarations)
 	} else {
 		n.Items = p.sequence(arrow, declarations)
@@ -354,7 +361,8 @@ func (p *parser) class() *Node {
 	p.scope, p.base, p.inValue = p.add(n), "", false
 	p.annotations()
 	p.accept("private internal")
-	if p.accept("constructor"); p.peek().isOneOf("(") && !p.is(Python) {
+	p.accept("constructor")
+	if p.peek().isOneOf("(") && !p.is(Python) {
 		n.Items = p.group(declarations)
 	}
 	if p.peek().isOneOf("extends (") {
@@ -365,7 +373,8 @@ func (p *parser) class() *Node {
 	if p.base != "" {
 		n.Left = p.add(&Node{Kind: Name, Text: p.base})
 	}
-	if p.skipToBody("{"); p.peek().isOneOf("{") {
+	p.skipToBody("{")
+	if p.peek().isOneOf("{") {
 		p.opensClass = true
 		n.Right = p.block()
 	}
