@@ -17,7 +17,8 @@ func TestVersionNamesTheTagOrCommit(t *testing.T) {
 		{"(devel)", "0.0.0-dev"},
 		{"", "0.0.0-dev"},
 	} {
-		own, other := debug.Module{Path: modulePath, Version: c.recorded}, debug.Module{Path: "example.com/shop", Version: "v9.0.0"}
+		own := debug.Module{Path: modulePath, Version: c.recorded}
+		other := debug.Module{Path: "example.com/shop", Version: "v9.0.0"}
 		replaced := debug.Module{Path: modulePath, Version: "v8.0.0", Replace: &debug.Module{Version: c.recorded}}
 		for role, info := range map[string]*debug.BuildInfo{
 			"main module":         {Main: own, Deps: []*debug.Module{&other}},

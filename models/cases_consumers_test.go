@@ -34,13 +34,15 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 	effort.SkipIfShort(t)
 	const newPartitionRate, added = 100 * 6.0 / 16, 10
 	spec := loadTestdataScenario(t, "partitions-added-latest")
-	skipped, expected := 0.0, 0.0
+	skipped := 0.0
+	expected := 0.0
 	for n := range 5 {
 		log, _, err := models.RecordEventLog(t.Context(), spec, models.Options{}, n)
 		if err != nil {
 			t.Fatal(err)
 		}
-		firstWrite, firstPosition := log.EndTime, log.EndTime
+		firstWrite := log.EndTime
+		firstPosition := log.EndTime
 		for i := range log.LeaderAppends {
 			if a := &log.LeaderAppends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.NoIndex {
 				firstWrite = min(firstWrite, a.At)
@@ -80,7 +82,8 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 			set := simulateWithModel(t, loadTestdataScenario(t, "state-loaded-anew", "replications=1", "cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
 			longest[machine] = metricValuesPerRun(t, set, "lag.time")[0]
 		}
-		one, other := longest["m7g.xlarge"], longest["i3en.2xlarge"]
+		one := longest["m7g.xlarge"]
+		other := longest["i3en.2xlarge"]
 		// The lag also includes the backlog that exists when the last partition starts restoring,
 		// and the records that arrive afterwards.
 		if !(one >= restoreSeconds && one <= 1.2*restoreSeconds+60) || !(math.Abs(one-other) <= 0.02*one) {

@@ -63,7 +63,8 @@ faults: [{at: 12 s, kind: slow_downstream, target: members of g, factor: 30, dur
 					keys = strings.Replace(keys, "session.timeout.ms: 15000, ", "", 1)
 				}
 				text := fmt.Sprintf(template, protocol, keys)
-				batch, flow := simulateGroupScenario(t, text, "batch"), simulateGroupScenario(t, text, "flow")
+				batch := simulateGroupScenario(t, text, "batch")
+				flow := simulateGroupScenario(t, text, "flow")
 				for _, set := range []*result.Set{batch, flow} {
 					if left := meanOverRuns(t, set, "records.in_flight_at_end", "value"); left != 0 {
 						t.Errorf("%g records were never processed", left)
@@ -72,7 +73,8 @@ faults: [{at: 12 s, kind: slow_downstream, target: members of g, factor: 30, dur
 				for _, f := range []struct{ metric, statistic string }{
 					{"lag.time", "max"}, {"lag.records", "max"}, {"records.duplicated.consumed", "value"},
 				} {
-					x, y := meanOverRuns(t, batch, f.metric, f.statistic), meanOverRuns(t, flow, f.metric, f.statistic)
+					x := meanOverRuns(t, batch, f.metric, f.statistic)
+					y := meanOverRuns(t, flow, f.metric, f.statistic)
 					if !(max(x, y) <= 1.5*min(x, y)) {
 						t.Errorf("%s is %.0f in the batch model and %.0f in the flow model", f.metric, x, y)
 					}

@@ -28,7 +28,8 @@ func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 		}
 		// Expect a peak of about 240,000 uncommitted records. Without the fault, expect at most the
 		// 1,000 records that arrive in the 5 s between two commits.
-		peak, baseline := slices.Max(sum), sum[len(sum)/10]
+		peak := slices.Max(sum)
+		baseline := sum[len(sum)/10]
 		if !(peak >= 234_000 && peak <= 242_000) || !(baseline > 0 && baseline <= 1000) {
 			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well", partitions, peak, baseline)
 		}

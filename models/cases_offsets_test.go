@@ -24,7 +24,8 @@ func TestBatchModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			acked, delivered := metricValuesPerRun(t, set, "records.acked"), metricValuesPerRun(t, set, "records.delivered")
+			acked := metricValuesPerRun(t, set, "records.acked")
+			delivered := metricValuesPerRun(t, set, "records.delivered")
 			for i, n := range metricValuesPerRun(t, set, "records.generated") {
 				wantDelivered := 0.0
 				if factor != "" {
@@ -51,7 +52,8 @@ func TestFlowModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	waiting, members := metricValuesPerRun(t, set, "records.in_flight_at_end"), metricValuesPerRun(t, set, "consumers.time")
+	waiting := metricValuesPerRun(t, set, "records.in_flight_at_end")
+	members := metricValuesPerRun(t, set, "consumers.time")
 	for i, n := range metricValuesPerRun(t, set, "records.generated") {
 		if n == 0 || waiting[i] != n || members[i] > 2.1*3600 {
 			t.Errorf("of %v records %v were not read, by members that ran for %v s", n, waiting[i], members[i])

@@ -16,7 +16,9 @@ func TestOversizedRecordsAreRejected(t *testing.T) {
 		t.Fatal(err)
 	}
 	generated := metricValuesPerRun(t, set, "records.generated")
-	acked, delivered, expired := metricValuesPerRun(t, set, "records.acked"), metricValuesPerRun(t, set, "records.delivered"), metricValuesPerRun(t, set, "records.lost.expired")
+	acked := metricValuesPerRun(t, set, "records.acked")
+	delivered := metricValuesPerRun(t, set, "records.delivered")
+	expired := metricValuesPerRun(t, set, "records.lost.expired")
 	for i, n := range generated {
 		if n == 0 || acked[i] != 0 || delivered[i] != 0 || expired[i] != n {
 			t.Errorf("replication %d: of %v records %v were acknowledged, %v delivered, %v given up; want all given up", i+1, n, acked[i], delivered[i], expired[i])
@@ -32,7 +34,8 @@ func TestRaisingMaxMessageBytesAcceptsLargeRecords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	generated, delivered := metricValuesPerRun(t, set, "records.generated"), metricValuesPerRun(t, set, "records.delivered")
+	generated := metricValuesPerRun(t, set, "records.generated")
+	delivered := metricValuesPerRun(t, set, "records.delivered")
 	for i, n := range generated {
 		if n == 0 || delivered[i] != n {
 			t.Errorf("replication %d: %v of %v records were delivered", i+1, delivered[i], n)
@@ -50,7 +53,8 @@ func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	waits, pending := metricValuesPerRun(t, set, "lag.time"), metricValuesPerRun(t, set, "records.in_flight_at_end{producer=other}")
+	waits := metricValuesPerRun(t, set, "lag.time")
+	pending := metricValuesPerRun(t, set, "records.in_flight_at_end{producer=other}")
 	for i := range waits {
 		// The consumers stay blocked from the crash until the end: 4 minutes of load plus 1 minute
 		// after the producers stop, or 300 s. The open transaction began at most 100 ms before the

@@ -21,7 +21,9 @@ func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stalls, unclean, lost := metricValuesPerRun(t, set, "produce.stall"), metricValuesPerRun(t, set, "elections.unclean"), metricValuesPerRun(t, set, "records.lost.acked")
+	stalls := metricValuesPerRun(t, set, "produce.stall")
+	unclean := metricValuesPerRun(t, set, "elections.unclean")
+	lost := metricValuesPerRun(t, set, "records.lost.acked")
 	sum := 0.0
 	for i := range stalls {
 		sum += stalls[i]

@@ -27,7 +27,8 @@ func TestBrokerReplacementUnderReplicatesAsLongAsDiskLoss(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const name, metric = "replacement-above-half-load", "under_replicated.time"
-	replaced, lost := meanMetricOfRegressionScenario(t, name, metric), meanMetricOfRegressionScenario(t, name, metric, "faults.0.kind=disk_loss")
+	replaced := meanMetricOfRegressionScenario(t, name, metric)
+	lost := meanMetricOfRegressionScenario(t, name, metric, "faults.0.kind=disk_loss")
 	if !(math.Abs(lost/replaced-1) < 0.01) {
 		t.Errorf("%s is %.0f s after replace_broker and %.0f s after disk_loss", metric, replaced, lost)
 	}
@@ -171,7 +172,8 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 		{"cluster.config.num.replica.fetchers=4"},
 	}[:effort.ByTestMode(1, 2, 5)] {
 		spec := mustParse(t, "catch-up", []byte(text), overrides...)
-		batch, flow := simulateWithModel(t, spec, "batch", &cache), simulateWithModel(t, spec, "flow", &cache)
+		batch := simulateWithModel(t, spec, "batch", &cache)
+		flow := simulateWithModel(t, spec, "flow", &cache)
 		for _, name := range []string{"under_replicated.time{topic=bulk}", "under_replicated.time{topic=jobs}"} {
 			want, got := metricValuesPerRun(t, batch, name)[0], metricValuesPerRun(t, flow, name)[0]
 			if !(math.Abs(got/want-1) < 0.15) {

@@ -24,7 +24,8 @@ const (
 // requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
 // otherwise prefers the batch model unless it would be slow.
 func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
-	batchErr, flowErr := CheckBatchModelSupport(spec), firstProblem(spec, spec.BlockingProblems())
+	batchErr := CheckBatchModelSupport(spec)
+	flowErr := firstProblem(spec, spec.BlockingProblems())
 	switch requested {
 	case modelname.Batch:
 		if batchErr != nil && flowErr == nil {

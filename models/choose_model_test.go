@@ -217,7 +217,8 @@ func TestKeyedBatchesAreChargedAsEstimated(t *testing.T) {
 }
 
 func TestComparedScenariosShareAModel(t *testing.T) {
-	short, long := busyScenario(t), busyScenario(t, "duration=1 h")
+	short := busyScenario(t)
+	long := busyScenario(t, "duration=1 h")
 	for i, c := range []struct {
 		other                   *scenario.Spec
 		requested, stored, want string

@@ -61,13 +61,15 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 		{"faults=[{at: 60 s, kind: disk_loss, target: broker 1, duration: 10 s}]", "cluster.hardware={profile: m7g.xlarge, disk: 1 GB}"},
 		{"faults=[{at: 30 s, kind: config_change, topic: t, config: {min.cleanable.dirty.ratio: 0.1}}]"},
 	} {
-		batch, flow := simulateCompacted(t, "batch", settings...), simulateCompacted(t, "flow", settings...)
+		batch := simulateCompacted(t, "batch", settings...)
+		flow := simulateCompacted(t, "flow", settings...)
 		names := []string{"records.superseded", "records.delivered", "records.lost.retention", "cleaner.passes", "cleaner.read", "cleaner.written", "lag.records", "delivery.latency"}
 		if strings.Contains(strings.Join(settings, " "), "disk: ") { // Disks are unlimited by default.
 			names = append(names, "disk.used")
 		}
 		for _, name := range names {
-			want, got := meanOverRuns(t, batch, name), meanOverRuns(t, flow, name)
+			want := meanOverRuns(t, batch, name)
+			got := meanOverRuns(t, flow, name)
 			if !(math.Abs(got-want) <= 0.2*want) || want == 0 && name == "records.superseded" {
 				t.Errorf("%q: %s is %.4g in the flow model and %.4g in the batch model", settings, name, got, want)
 			}
@@ -136,7 +138,8 @@ func TestSlowGroupCanMissDeletes(t *testing.T) {
 	} {
 		for _, model := range c.models {
 			set := simulateCompacted(t, model, append(c.settings, "producers.p.rate=20/s", "consumers.g.processing=1 ms")...)
-			overrun, warns := set.MaxOrZero(result.MetricTombstoneOverrun), set.HasWarning(diag.TombstonesMissed)
+			overrun := set.MaxOrZero(result.MetricTombstoneOverrun)
+			warns := set.HasWarning(diag.TombstonesMissed)
 			if !(overrun >= c.least && overrun <= c.most) || warns != (c.most > 0) {
 				t.Errorf("%s with %q: the overrun is %g s, want %g to %g s; warnings: %q", model, c.settings, overrun, c.least, c.most, set.Warnings)
 			}

@@ -67,11 +67,13 @@ func TestIdleTopicDoesNotAffectOtherTopics(t *testing.T) {
 	for i, name := range []string{"leader-crash-acks-1", "restart-every-broker"}[:effort.ByTestMode(1, 1, 2)] {
 		e, _ := scenarios.ByName(name)
 		text := string(e.Source)
-		where, partitions := [][2]string{{"topics:\n", "topics:\n%s"}, {"\nproducers:\n", "%s\nproducers:\n"}}[i], []int{3, 12}[i]
+		where := [][2]string{{"topics:\n", "topics:\n%s"}, {"\nproducers:\n", "%s\nproducers:\n"}}[i]
+		partitions := []int{3, 12}[i]
 		idle := fmt.Sprintf("  - {name: idle, partitions: %d, replication_factor: 3}\n", partitions)
 		text = strings.Replace(text, where[0], fmt.Sprintf(where[1], idle), 1)
 		const runs = "replications=12"
-		without, with := simulate(t, loadEmbeddedScenario(t, name, runs), 2), simulate(t, mustParse(t, name, []byte(text), runs), 2)
+		without := simulate(t, loadEmbeddedScenario(t, name, runs), 2)
+		with := simulate(t, mustParse(t, name, []byte(text), runs), 2)
 		if n := compareLabelledMetrics(t, name, with, without); n < 30 {
 			t.Errorf("%s: %d metrics with a topic's, producer's or group's label to compare, want 30 and more", name, n)
 		}
@@ -95,7 +97,8 @@ func compareLabelledMetrics(t *testing.T, name string, with, without *result.Set
 		}
 		n++
 		for _, c := range m.Samples {
-			sumWithout, valuesWith := 0.0, other.PerRunValues(c.Name)
+			sumWithout := 0.0
+			valuesWith := other.PerRunValues(c.Name)
 			var differences []float64
 			for r, v := range c.Values {
 				if d := valuesWith[r] - v; !math.IsNaN(d) {

@@ -23,7 +23,8 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 	prepare := sync.OnceValues(func() (func() modelRunner, error) {
 		faultless := withoutFaults(spec)
 		if model == modelname.Flow {
-			sampler, flowModel := newSampler(faultless, options), flow.New(faultless)
+			sampler := newSampler(faultless, options)
+			flowModel := flow.New(faultless)
 			return func() modelRunner { return flowModel.NewRunner(sampler) }, nil
 		}
 		p, err := batch.New(faultless)
@@ -46,10 +47,12 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 // brokers that a fault adds.
 func withoutFaults(spec *scenario.Spec) *scenario.Spec {
 	faultless := *spec
-	faultless.Faults, faultless.Clusters = nil, slices.Clone(spec.Clusters)
+	faultless.Faults = nil
+	faultless.Clusters = slices.Clone(spec.Clusters)
 	for i := range faultless.Clusters {
 		c := &faultless.Clusters[i]
-		c.Brokers, c.Added = c.InitialBrokers(), 0
+		c.Brokers = c.InitialBrokers()
+		c.Added = 0
 	}
 	return &faultless
 }

@@ -119,7 +119,8 @@ const maxPollSeconds = 0.25
 // seconds instead of a relative one.
 func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
 	t.Helper()
-	a, b := valuesPerRun(batchResult, "lag.time"), valuesPerRun(flowResult, "lag.time")
+	a := valuesPerRun(batchResult, "lag.time")
+	b := valuesPerRun(flowResult, "lag.time")
 	v := compareMeans(a, b, maxPollSeconds/stat.Mean(a, nil))
 	t.Logf("%-28s %s", "lag.time", v.summary)
 	if v.exceedsTolerance {
@@ -217,7 +218,9 @@ func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) 
 	}
 	a, va := stat.MeanVariance(batchResult, nil)
 	b, vb := stat.MeanVariance(flowResult, nil)
-	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // Count only half of the flow model's runs, because every two share one simulated incident.
+	// Count only half of the flow model's runs, because every two share one simulated incident.
+	ea := va / float64(len(batchResult))
+	eb := vb / float64(len(flowResult)/2)
 	halfWidth := 0.0
 	if ea+eb > 0 {
 		nu := (ea + eb) * (ea + eb) / (ea*ea/float64(len(batchResult)-1) + eb*eb/float64(max(1, len(flowResult)/2-1)))
@@ -242,13 +245,18 @@ func compare90thPercentiles(batchResult, flowResult []float64) statisticalCompar
 		}
 		return stats.Quantile(sample, tail)
 	}
-	a, b := stats.Quantile(batchResult, tail), stats.Quantile(flowResult, tail)
-	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // Resample only half of the flow model's runs, because every two share one simulated incident.
+	a := stats.Quantile(batchResult, tail)
+	b := stats.Quantile(flowResult, tail)
+	// Resample only half of the flow model's runs, because every two share one simulated incident.
+	batchSample := make([]float64, len(batchResult))
+	flowSample := make([]float64, len(flowResult)/2)
 	differences := make([]float64, resamples)
 	for i := range differences {
 		differences[i] = resample(flowResult, flowSample) - resample(batchResult, batchSample)
 	}
-	low, high, allowed := stats.Quantile(differences, 0.0005), stats.Quantile(differences, 0.9995), p90RelativeTolerance*math.Abs(a)
+	low := stats.Quantile(differences, 0.0005)
+	high := stats.Quantile(differences, 0.9995)
+	allowed := p90RelativeTolerance * math.Abs(a)
 	return statisticalComparison{
 		exceedsTolerance: low > allowed || high < -allowed,
 		summary:          fmt.Sprintf("truth %.4g, day %.4g (by %.3g to %.3g)", a, b, low, high),
@@ -266,7 +274,8 @@ const minRunsForP90 = 20
 // compareWithTolerance compares the flow model's value b with the batch model's value a, given the
 // half-width of the confidence interval of their difference.
 func compareWithTolerance(a, b, halfWidth, relativeTolerance float64) statisticalComparison {
-	difference, allowed := b-a, relativeTolerance*math.Abs(a)
+	difference := b - a
+	allowed := relativeTolerance * math.Abs(a)
 	return statisticalComparison{
 		exceedsTolerance: difference-halfWidth > allowed || difference+halfWidth < -allowed,
 		summary:          fmt.Sprintf("truth %.4g, day %.4g (%+.0f %% ± %.0f %%)", a, b, 100*difference/a, 100*halfWidth/math.Abs(a)),

@@ -57,7 +57,8 @@ faults: [{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}]
 			}
 			// The tolerance, 25 % plus one second or record, is like that of
 			// TestFlowModelAgreesWithBatchModel. These scenarios meet it with only a few runs.
-			batch, flow := means[0], means[1]
+			batch := means[0]
+			flow := means[1]
 			t.Logf("%s: batch %.4g, flow %.4g", c.metric, batch, flow)
 			if !(math.Abs(flow-batch) <= 0.25*batch+1) {
 				t.Errorf("%s is %.4g in the flow model and %.4g in the batch model", c.metric, flow, batch)

@@ -46,7 +46,8 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 		series       string
 		before, lost float64 // expected MB/s per live broker, before and during the zone outage
 	}{{"disk.write", 100, 100}, {"network.in", 100, 100}, {"network.out", 400. / 3, 150}} {
-		before, during := meanOverLiveBrokers(set, c.series, 20*time.Minute, 50*time.Minute), meanOverLiveBrokers(set, c.series, 75*time.Minute, 105*time.Minute)
+		before := meanOverLiveBrokers(set, c.series, 20*time.Minute, 50*time.Minute)
+		during := meanOverLiveBrokers(set, c.series, 75*time.Minute, 105*time.Minute)
 		if !(math.Abs(before/c.before-1) <= 0.1) || !(math.Abs(during/c.lost-1) <= 0.1) {
 			t.Errorf("%s: %.1f MB/s before and %.1f while the zone is gone, want %.1f and %.1f within a tenth", c.series, before, during, c.before, c.lost)
 		}
@@ -56,7 +57,8 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 // meanOverLiveBrokers returns the mean of a series in MB/s between two times, over the brokers that
 // are writing to disk.
 func meanOverLiveBrokers(set *result.Set, series string, from, to time.Duration) float64 {
-	sum, n := 0.0, 0.0
+	sum := 0.0
+	n := 0.0
 	for b := 1; ; b++ {
 		s, found := set.SeriesByName(fmt.Sprintf("%s{broker=%d}", series, b))
 		if !found {

@@ -30,7 +30,8 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	for seed := range effort.ByTestMode(1, 8, 160) {
 		// Each pass over the features is shifted by one, so that a feature is paired with different
 		// kinds of fault.
-		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
+		kind := kinds[seed%len(kinds)]
+		feature := features[(seed+seed/len(features))%len(features)]
 		t.Run(fmt.Sprint(seed, "-", kind, "-", feature.name), func(t *testing.T) {
 			d := newScenarioDraft("comparison", seed)
 			feature.addToScenario(d)
@@ -160,7 +161,8 @@ func (c *modelComparison) violations() (found []propertyViolation, err error) {
 // the tolerance or is reported as an approximation.
 func (c *modelComparison) describeDifference(batch, flow *result.Metric, statistic string) string {
 	name := withoutLabels(batch.Name)
-	a, b := result.DropNaN(batch.PerRunValues(statistic)), result.DropNaN(flow.PerRunValues(statistic))
+	a := result.DropNaN(batch.PerRunValues(statistic))
+	b := result.DropNaN(flow.PerRunValues(statistic))
 	if len(a)+len(b) == 0 { // The scenario lacks the feature that the metric measures, such as windows.
 		return ""
 	}
@@ -181,8 +183,10 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 		}
 		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g", len(a), len(b), stat.Mean(values, nil))
 	}
-	want, got := stat.Mean(a, nil), stat.Mean(b, nil)
-	allowed, bias := limit.relative*want+limit.absolute, "low"
+	want := stat.Mean(a, nil)
+	got := stat.Mean(b, nil)
+	allowed := limit.relative*want + limit.absolute
+	bias := "low"
 	if got > want {
 		bias = "high"
 	}

@@ -55,7 +55,8 @@ func producerScenarioFeatures() []generatedScenarioFeature {
 		{"short-delivery-timeout", config("delivery.timeout.ms: 6000", "request.timeout.ms: 3000")},
 		{"transactions", func(d *scenarioDraft) {
 			d.useJavaClients()
-			d.acks, d.producerEntries = "all", append(d.producerEntries, "transactions: {every: 500 ms}")
+			d.acks = "all"
+			d.producerEntries = append(d.producerEntries, "transactions: {every: 500 ms}")
 			d.groupConfig = append(d.groupConfig, "isolation.level: read_committed")
 		}},
 		{"burst", func(d *scenarioDraft) {
@@ -85,7 +86,8 @@ func consumerScenarioFeatures() []generatedScenarioFeature {
 		{"at-most-once", key("commit: before_processing")},
 		{"slow-startup", key("startup: 10 s")},
 		{"threads", func(d *scenarioDraft) {
-			d.threadsPerConsumer, d.processingEntries = 4, append(d.processingEntries, "distribution: exponential")
+			d.threadsPerConsumer = 4
+			d.processingEntries = append(d.processingEntries, "distribution: exponential")
 		}},
 		{"overloaded-consumers", func(d *scenarioDraft) { d.consumerUtilization = 1.25 }},
 		{"autoscaler", func(d *scenarioDraft) {
@@ -105,7 +107,8 @@ func consumerScenarioFeatures() []generatedScenarioFeature {
 // addFaultSupportedByBothModels adds a fault of a kind that both models accept, with whatever else the fault needs.
 // It returns false for any other kind.
 func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bool {
-	at, duration := randomChoice(d, 15, 20), randomChoice(d, 6, 20, 40)
+	at := randomChoice(d, 15, 20)
+	duration := randomChoice(d, 6, 20, 40)
 	add := func(format string, args ...any) {
 		d.addFault("at: %d s, kind: %s, %s", at, kind, fmt.Sprintf(format, args...))
 	}

@@ -29,7 +29,8 @@ type propertyCheck func(g generatedScenarioRunner, spec *scenario.Spec) ([]prope
 func checkPropertyOnGeneratedScenarios(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, check propertyCheck) {
 	t.Helper()
 	for seed := range count {
-		text, accepted := generate(seed).toYAML(), 0
+		text := generate(seed).toYAML()
+		accepted := 0
 		spec, err := generatedScenarioRunner{scenarioYAML: text}.parse()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
@@ -152,7 +153,9 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 		}
 		// Counts of records and rebalances are exact. Times and lag vary a little because the
 		// clients share brokers; the faults last at least 10 s and delay by at least 2 s.
-		want, got, allowed := firstRunValue(healthy, m.Name), firstRunValue(faulty, m.Name), 0.0
+		want := firstRunValue(healthy, m.Name)
+		got := firstRunValue(faulty, m.Name)
+		allowed := 0.0
 		switch {
 		case base == "consumers.time", base == "nodes.time":
 			continue // Skip these times, because they last until the slowest group has caught up.
@@ -174,7 +177,8 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 // one client must not affect. It excludes the fault's target and, if that is a producer, the groups
 // that consume its topic.
 func labelsOfUnaffectedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) {
-	producer, group := -1, -1
+	producer := -1
+	group := -1
 	for _, target := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
 		switch target.Kind { //nolint:exhaustive // other targets are not individual clients
 		case scenario.TargetProducer:
@@ -207,7 +211,8 @@ func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 	}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("longer run", seed)
-		d.replicationFactor, d.consumerCount = randomChoice(d, 3, 3, 2), 0
+		d.replicationFactor = randomChoice(d, 3, 3, 2)
+		d.consumerCount = 0
 		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
 		slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount) // Use a replication throttle below the broker's incoming traffic.
 		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
@@ -252,17 +257,20 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	draft := func(seed int) *scenarioDraft {
 		d := newScenarioDraft("replacement", seed)
 		d.brokerCount = randomChoice(d, 3, 3, 6)
-		d.partitionCount, d.consumerCount = 2*d.brokerCount, 0
+		d.partitionCount = 2 * d.brokerCount
+		d.consumerCount = 0
 		return d
 	}
 	// loads are the shares of a broker's disk throughput used by regular traffic. lengths are run
 	// durations, in multiples of the time before the fault; some runs end before the broker has
 	// caught up.
-	loads, lengths := []float64{0.55, 0.1, 0.3, 0.7}, []float64{4, 1.2, 2.5}
+	loads := []float64{0.55, 0.1, 0.3, 0.7}
+	lengths := []float64{4, 1.2, 2.5}
 	t.Run("hours", func(t *testing.T) {
 		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.ByTestMode(2, 6, 36), func(seed int) *scenarioDraft {
 			d := draft(seed)
-			d.hardware, d.recordSizeBytes = "{profile: m7g.xlarge, disk_write: 100 MB/s}", 100_000
+			d.hardware = "{profile: m7g.xlarge, disk_write: 100 MB/s}"
+			d.recordSizeBytes = 100_000
 			d.recordsPerSecond = int(loads[seed%len(loads)] * 1000 * float64(d.brokerCount) / 3)
 			d.durationSeconds = int(lengths[seed%len(lengths)] * 7200)
 			d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", randomChoice(d, 2, 10))
@@ -272,7 +280,8 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	t.Run("minutes", func(t *testing.T) {
 		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(0, 2, 12), func(seed int) *scenarioDraft {
 			d := draft(seed)
-			d.hardware, d.recordSizeBytes = "{profile: i3en.2xlarge, network: 20 MB/s}", 100_000
+			d.hardware = "{profile: i3en.2xlarge, network: 20 MB/s}"
+			d.recordSizeBytes = 100_000
 			d.recordsPerSecond = int(loads[seed%len(loads)] * 100 * float64(d.brokerCount) / 3)
 			d.durationSeconds = int(lengths[seed%len(lengths)]*120) + 60
 			d.addFault("at: 2 min, kind: replace_broker, target: broker 1, duration: 60 s")
@@ -318,8 +327,10 @@ func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 	}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("capacity", seed)
-		d.consumerUtilization, d.threadsPerConsumer = randomChoice(d, 0.5, 0.8), randomChoice(d, 1, 1, 4)
-		d.consumerGroupEntries[0], d.groupConfig = "client: java", []string{"max.poll.records: 20"}
+		d.consumerUtilization = randomChoice(d, 0.5, 0.8)
+		d.threadsPerConsumer = randomChoice(d, 1, 1, 4)
+		d.consumerGroupEntries[0] = "client: java"
+		d.groupConfig = []string{"max.poll.records: 20"}
 		backlogs[seed%len(backlogs)](d)
 		return d
 	}, checkDeliveryIsWithinCapacity)
@@ -349,7 +360,10 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 	}
 	// ahead is the largest number of records delivered beyond the consumers' capacity, over all
 	// intervals that end at the current point of the series.
-	step, sum, ahead, maxAhead := set.Grid.Step.Seconds(), 0.0, 0.0, 0.0
+	step := set.Grid.Step.Seconds()
+	sum := 0.0
+	ahead := 0.0
+	maxAhead := 0.0
 	for _, rate := range result.DropNaN(series.Mean) {
 		sum += rate * step
 		ahead = max(0, ahead+(rate-1.01*perSecond)*step)
@@ -360,7 +374,8 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 	}
 	// The series can end up to one step before the run does. In the flow model it also includes acknowledged
 	// records that were lost, because consumers still receive them (docs/days.md).
-	slack, lost := perSecond*step+pollAllowance+0.01*total, 0.0
+	slack := perSecond*step + pollAllowance + 0.01*total
+	lost := 0.0
 	if g.modelName == "flow" {
 		lost = firstRunValue(set, "records.lost.acked")
 	}
@@ -376,7 +391,10 @@ func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
 	reassignments := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("throttle", seed)
-		d.brokerCount, d.recordsPerSecond, d.recordSizeBytes, d.durationSeconds = randomChoice(d, 4, 6), 20, 100_000, 240
+		d.brokerCount = randomChoice(d, 4, 6)
+		d.recordsPerSecond = 20
+		d.recordSizeBytes = 100_000
+		d.durationSeconds = 240
 		d.partitionCount = 3 * d.brokerCount
 		d.producerEntries = append(d.producerEntries[:2], "keys: {count: 10000}")
 		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", reassignments[seed%len(reassignments)], randomChoice(d, 5, 8))

@@ -71,7 +71,8 @@ func (d *scenarioDraft) addFault(format string, args ...any) {
 // useJavaClients switches the producer and the group to the Java client, for settings that franz-go
 // lacks.
 func (d *scenarioDraft) useJavaClients() {
-	d.producerEntries[0], d.consumerGroupEntries[0] = "client: java", "client: java"
+	d.producerEntries[0] = "client: java"
+	d.consumerGroupEntries[0] = "client: java"
 }
 
 // yamlMap formats entries as a one-line YAML map, omitting those whose value is an empty map.

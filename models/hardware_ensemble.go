@@ -25,7 +25,8 @@ func SimulateOnHardwareProfiles(ctx context.Context, simulate Simulator, machine
 	for i := range machines {
 		variant := spec.WithHardware(&machines[i])
 		variant.SHA256 = spec.SHA256 // Keep the original hash, because only the hardware estimate differs.
-		variant.Replications, variant.Seed = runsPerMachine, rng.DeriveSeed(spec.Seed, uint64(i))
+		variant.Replications = runsPerMachine
+		variant.Seed = rng.DeriveSeed(spec.Seed, uint64(i))
 		variant.Precision = nil
 		if report != nil {
 			o.Progress = func(done, _ int) { report(i*runsPerMachine+done, runsPerMachine*len(machines)) }

@@ -117,7 +117,8 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 				t.Parallel()
 				set := simulateTwoPodScenario(t, model, append(c.overrides, "drain=5 min")...)
 				series, _ := set.SeriesByName("records.delivered")
-				sum, rates := 0.0, result.DropNaN(series.Mean)
+				sum := 0.0
+				rates := result.DropNaN(series.Mean)
 				for _, rate := range rates {
 					sum += rate * set.Grid.Step.Seconds()
 				}

@@ -67,7 +67,9 @@ func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, re
 // labelSample marks an event log as the sample of an incident, and adds the full disks that its
 // crashes stand in for.
 func labelSample(log *eventlog.Log, x *impact.Incident) {
-	log.IsSample, log.IncidentStart, log.IsObjectStoreDown = true, x.ClientAge, x.IsObjectStoreDown
+	log.IsSample = true
+	log.IncidentStart = x.ClientAge
+	log.IsObjectStoreDown = x.IsObjectStoreDown
 	for _, f := range log.Faults {
 		standIn := &log.Spec.Faults[f.ScenarioFaultIndex]
 		if f.IsStart && standIn.Kind == scenario.BrokerCrash && (standIn.Duration == scenario.Forever || x.IsObjectStoreDown) && slices.Contains(x.FullDiskBrokers, standIn.Target.Node) {
@@ -103,7 +105,8 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 	if err != nil {
 		return nil, err
 	}
-	log.IsSample, replication.Series = true, nil
+	log.IsSample = true
+	replication.Series = nil
 	restoreNames(&replication, replay.Spec, log.Spec)
 	builder := result.NewBuilder(newHeader(log.Spec, modelname.Batch, Options{}, result.Grid{}))
 	if err := builder.Add(replication); err != nil {
@@ -115,7 +118,9 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 // restoreNames gives the metrics, waits and ways of a scaled-down scenario's run the names of the full scenario.
 func restoreNames(r *result.Replication, reduced, named *scenario.Spec) {
 	var labels []string
-	topics, producers, groups := map[string]string{}, map[string]string{}, map[string]string{}
+	topics := map[string]string{}
+	producers := map[string]string{}
+	groups := map[string]string{}
 	add := func(names map[string]string, label func(string) string, from, to string) {
 		names[from], labels = to, append(labels, label(from), label(to))
 	}

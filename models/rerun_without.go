@@ -27,8 +27,10 @@ func RerunWithout(
 ) (*result.Set, error) {
 	choices := original.ChoicesByRun[number]
 	faults, sources := FaultsOfRun(spec, number, choices)
-	declared, run := *spec, *spec
-	declared.Faults, run.Faults = nil, nil
+	declared := *spec
+	run := *spec
+	declared.Faults = nil
+	run.Faults = nil
 	for i := range spec.Faults {
 		if !slices.Contains(leftOut, i) {
 			declared.Faults = append(declared.Faults, spec.Faults[i])
@@ -91,7 +93,8 @@ func pinTargets(faults []scenario.Fault, resolved []result.ResolvedTarget) {
 	for _, r := range resolved {
 		f := &faults[r.Fault]
 		f.Between = [2][]scenario.Target{slices.Clone(f.Between[0]), slices.Clone(f.Between[1])}
-		t, kind := f.Targets()[r.Position], scenario.TargetBroker
+		t := f.Targets()[r.Position]
+		kind := scenario.TargetBroker
 		if t.Kind == scenario.TargetActiveController {
 			kind = scenario.TargetController
 		}

@@ -104,7 +104,8 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 			}
 			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, c.text, effort.ByTestMode(2, 2, 12), sets...)
 			for _, m := range c.metrics {
-				a, b := statisticPerRun(t, batchSet, m.name), statisticPerRun(t, flowSet, m.name)
+				a := statisticPerRun(t, batchSet, m.name)
+				b := statisticPerRun(t, flowSet, m.name)
 				// The models may differ by three standard errors. The variance of a count is taken
 				// to be at least its mean, as for a Poisson distribution.
 				variance := (stat.Variance(a, nil) + stat.Variance(b, nil)) / float64(len(a))

@@ -82,7 +82,8 @@ func TestShippedScenarios(t *testing.T) {
 				t.Errorf("scenario: %s in the file %s/%s.yaml", spec.Name, e.Folder, e.Name)
 			}
 			if e.Folder == "verify" { // Check the objectives as expectations, because these scenarios list their expected results there.
-				spec.Expectations, spec.Objectives = spec.Objectives, nil
+				spec.Expectations = spec.Objectives
+				spec.Objectives = nil
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
@@ -282,7 +283,8 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 // simulation.
 func checkAnalyticalBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
-	lost, bounds := metricValuesPerRun(t, set, "records.lost.acked"), metricValuesPerRun(t, set, "loss.bound.acked")
+	lost := metricValuesPerRun(t, set, "records.lost.acked")
+	bounds := metricValuesPerRun(t, set, "loss.bound.acked")
 	generated := metricValuesPerRun(t, set, "records.generated")
 	for i := range lost {
 		if lost[i] > 0 && lost[i] >= bounds[i] && lost[i] < generated[i] { // A bound that equals the loss was raised to it.

@@ -171,7 +171,8 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 	runControl := newFaultFreeRunner(spec, name, options)
 	if name == modelname.Flow {
 		repeats := cmp.Or(options.repeats, &repeatedRun{declared: spec})
-		sampler, flowModel := newSampler(repeats.declared, options), flow.New(spec)
+		sampler := newSampler(repeats.declared, options)
+		flowModel := flow.New(spec)
 		return preparedModel{
 			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(), sharedWork: sharedWorkOfFlowRuns,
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {

@@ -32,7 +32,8 @@ faults: [{at: 70 s, kind: consumer_crash, target: member 1 of history}]
 		} {
 			closed := 0.0
 			for run, replayed := range values[0] {
-				want, got := max(0, replayed-500), values[1][run]
+				want := max(0, replayed-500)
+				got := values[1][run]
 				closed += want
 				// The 500 records of the open window are a Poisson count. Allow four standard deviations.
 				if !(math.Abs(got-spoiledShare*want) <= spoiledShare*4*math.Sqrt(500)) {

@@ -137,7 +137,8 @@ func unreportedYearlyMetricWarnings(spec *scenario.Spec) (warnings []diag.Warnin
 }
 
 func newYearlyStudy(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int, base *years.Study) (*years.Study, error) {
-	samplesPerFault, isCoarse := sampleCount, years.StallsLoseNoRecords(spec)
+	samplesPerFault := sampleCount
+	isCoarse := years.StallsLoseNoRecords(spec)
 	if isCoarse {
 		samplesPerFault /= incidentsPerCoarseSample
 	}

@@ -37,24 +37,32 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 			continue
 		}
 		spec := mustParse(t, string(e.Source))
-		suite, client := "", scenario.FranzGo
+		suite := ""
+		client := scenario.FranzGo
 		switch {
 		case slices.Contains(suites["short"], e.Name):
 			suite = "short"
 		case slices.Contains(suites["java"], e.Name):
-			suite, client = "java", scenario.Java
+			suite = "java"
+			client = scenario.Java
 		case slices.Contains(suites["kafka3"], e.Name):
-			suite, client = "kafka3", scenario.Java
+			suite = "kafka3"
+			client = scenario.Java
 		case slices.Contains(suites["streams"], e.Name):
-			suite, client = "streams", scenario.Java
+			suite = "streams"
+			client = scenario.Java
 		case slices.Contains(suites["share"], e.Name):
-			suite, client = "share", scenario.Java
+			suite = "share"
+			client = scenario.Java
 		case slices.Contains(suites["librdkafka"], e.Name):
-			suite, client = "librdkafka", scenario.Librdkafka
+			suite = "librdkafka"
+			client = scenario.Librdkafka
 		case slices.Contains(suites["clients"], e.Name):
-			suite, client = "clients", scenario.Sarama
+			suite = "clients"
+			client = scenario.Sarama
 		case slices.Contains(suites["cloud"], e.Name):
-			suite, client = "cloud", spec.Producers[0].Client
+			suite = "cloud"
+			client = spec.Producers[0].Client
 		case slices.Contains(suites["regions"], e.Name):
 			suite = "regions"
 		case strings.HasPrefix(e.Name, "lossy-") || strings.HasPrefix(e.Name, "delayed-"):
@@ -89,9 +97,11 @@ func testbedProblems(s *Spec, client scenario.Client, short bool) (problems []st
 		}
 	}
 	c := &s.Clusters[0]
-	brokers, controllers := 0, 0
+	brokers := 0
+	controllers := 0
 	for i := range s.Clusters {
-		brokers, controllers = brokers+len(s.Clusters[i].Brokers), controllers+s.Clusters[i].Controllers
+		brokers += len(s.Clusters[i].Brokers)
+		controllers += s.Clusters[i].Controllers
 	}
 	reportIf(len(s.Clusters) > 2, "%d clusters", len(s.Clusters))
 	reportIf(brokers > 3 || controllers > 3, "%d brokers and %d controllers", brokers, controllers)

@@ -60,7 +60,8 @@ func (h *keysOnlyHeap) Schedule(at Time, _ Kind, entity Entity, _ int64) {
 func (h *keysOnlyHeap) Next() (Event, bool) {
 	top := h.keys[0]
 	last := len(h.keys) - 1
-	x, keys := h.keys[last], h.keys[:last]
+	x := h.keys[last]
+	keys := h.keys[:last]
 	h.keys = keys
 	hole := 0
 	for first := 1; first < last; first = 4*hole + 1 {

@@ -61,10 +61,15 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	if e.nextSequence >= maxEventSequenceNumber {
 		panic("sim: more than 2^40 events scheduled in one run")
 	}
-	key, payload := eventKey{uint64(at), e.nextSequence << payloadIndexBits}, eventPayload{arg, entity, kind}
+	key := eventKey{uint64(at), e.nextSequence << payloadIndexBits}
+	payload := eventPayload{arg, entity, kind}
 	e.nextSequence++
 	if e.frontCount == 0 && at-e.now < groupDuration && (e.wheel.count == 0 || key.at < e.wheel.earliestAt) {
-		e.front.eventKey, e.front.arg, e.front.entity, e.front.kind, e.frontCount = key, arg, entity, kind, 1
+		e.front.eventKey = key
+		e.front.arg = arg
+		e.front.entity = entity
+		e.front.kind = kind
+		e.frontCount = 1
 	} else if !e.wheel.tryPush(e.now, key, payload) {
 		e.heap.push(key, payload)
 	}
@@ -89,7 +94,8 @@ func (e *Engine) Next() (Event, bool) {
 	case soonest == nil:
 		return Event{}, false
 	case soonest == &e.front:
-		event, e.frontCount = soonest.toEvent(), 0
+		event = soonest.toEvent()
+		e.frontCount = 0
 	default:
 		event = soonest.toEvent()
 		e.wheel.removeFirst()
@@ -145,7 +151,11 @@ func (e *Engine) PendingEvents(yield func(Event) bool) {
 
 // Reset returns the engine to time 0 with no events, and keeps its allocated memory.
 func (e *Engine) Reset() {
-	e.now, e.firedCount, e.fingerprint, e.nextSequence, e.frontCount = 0, 0, 0, 0, 0
+	e.now = 0
+	e.firedCount = 0
+	e.fingerprint = 0
+	e.nextSequence = 0
+	e.frontCount = 0
 	e.heap.reset()
 	e.wheel.reset()
 }

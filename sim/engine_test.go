@@ -166,7 +166,9 @@ func TestFingerprintDependsOnEventTimeKindEntityAndOrder(t *testing.T) {
 		}
 		return e.Fingerprint()
 	}
-	a, b, c := Event{1, 1, 1, 0}, Event{2, 2, 2, 0}, Event{2, 3, 3, 0}
+	a := Event{1, 1, 1, 0}
+	b := Event{2, 2, 2, 0}
+	c := Event{2, 3, 3, 0}
 	want := run(a, b, c)
 	if got := run(a, b, c); got != want {
 		t.Fatalf("the same run has fingerprints %x and %x", want, got)

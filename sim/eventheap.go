@@ -164,10 +164,12 @@ func siftDown(keys []eventKey, x eventKey) {
 		hole = first + int(best)
 	}
 	// Finish with a plain loop, because the node reached here has fewer than four children.
-	best, earliest := hole, x
+	best := hole
+	earliest := x
 	for i := 4*hole - 8; i < len(keys); i++ {
 		if firesBefore(keys[i], earliest) != 0 {
-			best, earliest = i, keys[i]
+			best = i
+			earliest = keys[i]
 		}
 	}
 	keys[hole] = earliest

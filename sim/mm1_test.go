@@ -67,7 +67,8 @@ func (m *mm1Queue) handleArrival(q eventScheduler, now Time) {
 		grown := make([]Time, 2*len(m.arrivalTimes))
 		n := copy(grown, m.arrivalTimes[m.oldestCustomerIndex:])
 		copy(grown[n:], m.arrivalTimes[:m.oldestCustomerIndex])
-		m.arrivalTimes, m.oldestCustomerIndex = grown, 0
+		m.arrivalTimes = grown
+		m.oldestCustomerIndex = 0
 	}
 	m.arrivalTimes[(m.oldestCustomerIndex+m.customerCount)%len(m.arrivalTimes)] = now
 	m.customerCount++
@@ -94,7 +95,8 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	}
 	from := e.Now()
 	m.customerCountIntegral = 0
-	sum, squares := 0.0, 0.0
+	sum := 0.0
+	squares := 0.0
 	for range batches {
 		batch := time.Duration(0)
 		for range size {

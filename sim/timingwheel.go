@@ -56,8 +56,11 @@ func (w *timingWheel) tryPush(now Time, key eventKey, p eventPayload) bool {
 	if key.at/groupDuration-uint64(now)/groupDuration >= wheelGroupCount || w.firstFree == 0 && !w.grow() {
 		return false
 	}
-	slot, next := slotOf(key.at), wheelIndex(0)
-	link, group, bit := &w.firstInSlot[slot], slot/slotsPerGroup, uint64(1)<<(slot%slotsPerGroup)
+	slot := slotOf(key.at)
+	next := wheelIndex(0)
+	link := &w.firstInSlot[slot]
+	group := slot / slotsPerGroup
+	bit := uint64(1) << (slot % slotsPerGroup)
 	if w.occupiedSlots[group]&bit != 0 {
 		for ahead := 0; *link != 0 && w.events[*link].at <= key.at; ahead++ {
 			if ahead == maxEventsAheadInSlot {
@@ -67,17 +70,23 @@ func (w *timingWheel) tryPush(now Time, key eventKey, p eventPayload) bool {
 		}
 		next = *link
 	}
-	earliest, earliestAt := w.earliest, w.earliestAt
+	earliest := w.earliest
+	earliestAt := w.earliestAt
 	if w.count == 0 {
 		earliestAt = math.MaxUint64
 	}
 	if key.at < earliestAt {
 		earliest = w.firstFree
 	}
-	w.earliest, w.earliestAt = earliest, min(earliestAt, key.at)
+	w.earliest = earliest
+	w.earliestAt = min(earliestAt, key.at)
 	x := &w.events[w.firstFree]
 	*link, w.firstFree = w.firstFree, x.next
-	x.eventKey, x.arg, x.entity, x.kind, x.next = key, p.arg, p.entity, p.kind, next
+	x.eventKey = key
+	x.arg = p.arg
+	x.entity = p.entity
+	x.kind = p.kind
+	x.next = next
 	w.occupiedSlots[group] |= bit
 	w.occupiedGroups |= 1 << group
 	w.count++
@@ -103,15 +112,19 @@ func (w *timingWheel) removeFirst() {
 	x := w.first()
 	slot := slotOf(x.at)
 	group := slot / slotsPerGroup
-	slots, groups := w.occupiedSlots[group], w.occupiedGroups
+	slots := w.occupiedSlots[group]
+	groups := w.occupiedGroups
 	if x.next == 0 {
 		slots &= slots - 1
 	}
 	if slots == 0 {
 		groups &^= 1 << group
 	}
-	w.occupiedSlots[group], w.occupiedGroups = slots, groups
-	w.firstInSlot[slot], x.next, w.firstFree = x.next, w.firstFree, w.earliest
+	w.occupiedSlots[group] = slots
+	w.occupiedGroups = groups
+	w.firstInSlot[slot] = x.next
+	x.next = w.firstFree
+	w.firstFree = w.earliest
 	w.count--
 	if w.count == 0 {
 		return
@@ -136,6 +149,9 @@ func (w *timingWheel) all(yield func(Event) bool) {
 
 // reset empties the wheel and keeps its allocated memory.
 func (w *timingWheel) reset() {
-	w.occupiedGroups, w.events, w.count, w.firstFree = 0, w.events[:0], 0, 0
+	w.occupiedGroups = 0
+	w.events = w.events[:0]
+	w.count = 0
+	w.firstFree = 0
 	clear(w.occupiedSlots[:])
 }

@@ -30,7 +30,8 @@ func (s *session) withAlertRules(t scenarioText) scenarioText {
 		if relative, err := filepath.Rel(folder, file); err == nil && !filepath.IsAbs(name) {
 			name = filepath.ToSlash(relative)
 		}
-		names, t.alertOverrides = append(names, name), append(t.alertOverrides, scenario.Override{Path: scenario.AppendAlertsOverridePath, Value: name})
+		names = append(names, name)
+		t.alertOverrides = append(t.alertOverrides, scenario.Override{Path: scenario.AppendAlertsOverridePath, Value: name})
 	}
 	read := s.relativeFileReader(t.name)
 	if t.readFile == nil && len(names) > 0 { // Let a scenario from stdin read the --alerts files, but no other files.
@@ -55,7 +56,8 @@ func alertRuleProblems(spec *scenario.Spec) []scenario.Problem {
 			p.File = filepath.Join(filepath.Dir(spec.Source), p.File)
 		}
 		if p.Line > 0 {
-			p.File, p.Line = fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column), 0
+			p.File = fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
+			p.Line = 0
 		}
 	}
 	return problems

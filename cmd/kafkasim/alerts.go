@@ -60,7 +60,8 @@ func (s *session) alertsCommand() *cobra.Command {
 func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	o.DetectionDeadline, err = quantity.ParseDuration(o.detectWithin)
 	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil { // Also accept Prometheus-style durations such as 5m.
-		o.DetectionDeadline, err = parsed, nil
+		o.DetectionDeadline = parsed
+		err = nil
 	}
 	switch step := spec.Scrape.EffectiveInterval(); {
 	case err != nil:
@@ -87,7 +88,8 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 		return err
 	}
 	spec := specs[0]
-	o.shouldEvaluateRules, o.Cache = o.shouldEvaluateRules || len(s.alertRuleFiles) > 0, &s.incidentCache
+	o.shouldEvaluateRules = o.shouldEvaluateRules || len(s.alertRuleFiles) > 0
+	o.Cache = &s.incidentCache
 	if err := o.validate(spec); err != nil {
 		return err
 	}

@@ -195,7 +195,8 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 // auditSimulator returns a simulator that shows each step on a terminal, and otherwise prints each new
 // one on stderr. The steps of a short audit are not worth printing.
 func (s *session) auditSimulator(steps *progressDisplay, quiet bool) audit.Simulator {
-	start, shown := time.Now(), new(sync.Map)
+	start := time.Now()
+	shown := new(sync.Map)
 	return func(ctx context.Context, what string, spec *scenario.Spec) (*result.Set, error) {
 		steps.setStep(what)
 		if !quiet && steps.style == noProgress && time.Since(start) > time.Second {

@@ -30,7 +30,8 @@ func (s *session) auditInputFromFiles(ctx context.Context, paths []string, o *au
 	in := &auditInput{run: project.Run}
 	in.writePatch = func(r *audit.Report, out *outputFile) error { return s.writePatch(ctx, project, r, out) }
 	if first := project.Targets[0]; first.Err == nil && first.Kind == environment.Production {
-		in.setup, in.isMSK = first.Setup, first.Draft.Cluster.Format == inventory.FormatMSK
+		in.setup = first.Setup
+		in.isMSK = first.Draft.Cluster.Format == inventory.FormatMSK
 	}
 	if o.scenarioPath != "" {
 		d, err := firstScenario(project, o.scenarioPath)

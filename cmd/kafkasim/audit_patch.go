@@ -18,7 +18,8 @@ func (s *session) writePatch(ctx context.Context, project *audit.Project, r *aud
 	if err != nil {
 		return err
 	}
-	command, name := "git apply ", out.displayName
+	command := "git apply "
+	name := out.displayName
 	if folder := patchFolder(project.Selection.Roots); folder != "" {
 		inFolder := func(path string) string { return pathRelativeToScenario(filepath.Join(folder, "patch"), path) }
 		edited, command, name = edited.Renamed(inFolder), "git -C "+result.ShellQuote(folder)+" apply ", inFolder(name)

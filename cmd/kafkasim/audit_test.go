@@ -51,7 +51,8 @@ func TestInterruptedAuditPrintsItsFindings(t *testing.T) {
 	t.Parallel()
 	for acks, want := range map[string]string{"1": "producer.properties:2", "all": "interrupted"} {
 		dir := t.TempDir()
-		path, jsonPath := filepath.Join(dir, "producer.properties"), filepath.Join(dir, "audit.json")
+		path := filepath.Join(dir, "producer.properties")
+		jsonPath := filepath.Join(dir, "audit.json")
 		if err := os.WriteFile(path, []byte("bootstrap.servers=kafka:9092\nacks="+acks+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}

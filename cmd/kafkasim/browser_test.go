@@ -103,7 +103,8 @@ func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 		"--disable-component-update", "--disable-sync", "--hide-scrollbars", "--enable-logging=stderr",
 		"--user-data-dir="+t.TempDir(), "--window-size=1400,1100", "--dump-dom", "file://"+path)
 	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("chromium: %v\n%s", err, stderr.String())
 	}
@@ -135,9 +136,12 @@ func programWithSimulatedKafka() program {
 	p.simulate = models.Simulate
 	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		measured := *spec
-		measured.Replications, measured.Seed = o.repetitions, o.seed
+		measured.Replications = o.repetitions
+		measured.Seed = o.seed
 		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: kafkasim.Version})
-		set.Origin, set.Plane, set.Fingerprints = result.Measured, "kafka", nil
+		set.Origin = result.Measured
+		set.Plane = "kafka"
+		set.Fingerprints = nil
 		return set, err
 	}
 	p.getenv = func(string) string { return "" }
@@ -196,7 +200,8 @@ consumers:
 func TestReportsRenderInBrowser(t *testing.T) {
 	chromium := browser.Require(t)
 	dir := t.TempDir()
-	path, autoscalingPath := filepath.Join(dir, "crowded.yaml"), filepath.Join(dir, "scaled.yaml")
+	path := filepath.Join(dir, "crowded.yaml")
+	autoscalingPath := filepath.Join(dir, "scaled.yaml")
 	if err := errors.Join(os.WriteFile(path, []byte(layoutStressScenario), 0o600), os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
 		t.Fatal(err)
 	}

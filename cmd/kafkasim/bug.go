@@ -27,7 +27,8 @@ func formatCommandLine(args []string) string {
 	for _, arg := range args {
 		flag := ""
 		if name, value, ok := strings.Cut(arg, "="); ok && strings.HasPrefix(arg, "--") {
-			flag, arg = name+"=", value
+			flag = name + "="
+			arg = value
 		}
 		words = append(words, result.ShellQuote(flag+maskSecrets(arg)))
 	}

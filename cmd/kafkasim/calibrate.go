@@ -238,7 +238,8 @@ func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
 		if !found {
 			return nil, usageError(fmt.Errorf("no file or built-in hardware profile is named %s", name))
 		}
-		source, err = builtin, nil
+		source = builtin
+		err = nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the profile: %w", err)

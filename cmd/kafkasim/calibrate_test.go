@@ -62,7 +62,8 @@ func fakeSlowMachineMeasurement(_ context.Context, spec *scenario.Spec, o realKa
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.CPUPerRequest *= 3
 	measured := *spec
-	measured.Replications, measured.Seed = o.repetitions, o.seed+100
+	measured.Replications = o.repetitions
+	measured.Seed = o.seed + 100
 	set, err := syntheticLatencies(&measured, &h, result.Measured)
 	starts := []time.Duration{2 * time.Second, 2200 * time.Millisecond, 2100 * time.Millisecond}
 	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: starts}, BackgroundCPUUtilization: 0.05}, err

@@ -205,7 +205,8 @@ func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedSce
 	ck := scenarioChecker{session: s, opts: o, deadline: time.Now().Add(o.maxTime), significanceLevel: familywiseAlpha / float64(max(changed, 1))}
 	var entries []gate.BaselineEntry
 	for i := range candidates {
-		ck.remainingEvaluationCount, ck.remainingScenarioCount = len(candidates)-i, len(candidates)-i-1
+		ck.remainingEvaluationCount = len(candidates) - i
+		ck.remainingScenarioCount = len(candidates) - i - 1
 		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
 		if err != nil {
 			return nil, err

@@ -47,7 +47,8 @@ func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checke
 				return nil, err
 			}
 		}
-		outcome.Name, outcome.ElapsedSeconds = b.spec.Name+": "+c.Description, time.Since(start).Seconds()
+		outcome.Name = b.spec.Name + ": " + c.Description
+		outcome.ElapsedSeconds = time.Since(start).Seconds()
 		out = append(out, outcome)
 	}
 	return out, nil

@@ -114,7 +114,8 @@ func attachBaselineChanges(candidates []checkedScenario, changes []*gate.Scenari
 	hasSuccessor := map[string]bool{}
 	for i, c := range changes {
 		if c != nil {
-			candidates[i].changeFromBaseline, candidates[i].baselineSpec = c, c.Spec
+			candidates[i].changeFromBaseline = c
+			candidates[i].baselineSpec = c.Spec
 			for _, name := range c.MatchedBaselineNames {
 				hasSuccessor[name] = true
 			}
@@ -131,7 +132,8 @@ func (r *removedScenarios) addScenario(name string, state scenarioFileState, has
 	case state == fileNotFound:
 		r.notFoundNames = append(r.notFoundNames, name)
 	default:
-		r.namesToDropFromBaseline, r.deletedNames = append(r.namesToDropFromBaseline, name), append(r.deletedNames, name)
+		r.namesToDropFromBaseline = append(r.namesToDropFromBaseline, name)
+		r.deletedNames = append(r.deletedNames, name)
 	}
 }
 

@@ -46,8 +46,12 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 	start := time.Now()
 	in := gate.Input{ScenarioPath: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, SignificanceLevel: ck.significanceLevel, FailOnVersionDrift: ck.opts.failOnVersionDrift}
 	if b.baselineSpec != nil {
-		in.WeakenedGuarantees, in.StrengthenedGuarantees, in.Notes, in.ComparisonScope = b.changeFromBaseline.WeakenedGuarantees, b.changeFromBaseline.StrengthenedGuarantees, b.changeFromBaseline.Notes, b.changeFromBaseline.ComparisonScope
-		in.IsUnchanged, in.BaselineKeyMetrics = gate.IsScenarioUnchanged(b.baselineSpec, b.spec), b.changeFromBaseline.Entry.KeyMetricsByName
+		in.WeakenedGuarantees = b.changeFromBaseline.WeakenedGuarantees
+		in.StrengthenedGuarantees = b.changeFromBaseline.StrengthenedGuarantees
+		in.Notes = b.changeFromBaseline.Notes
+		in.ComparisonScope = b.changeFromBaseline.ComparisonScope
+		in.IsUnchanged = gate.IsScenarioUnchanged(b.baselineSpec, b.spec)
+		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
 		if ck.opts.faultSetName != "standard" { // Treat injected faults that are no longer tested as a regression, unless --faults standard replaces them anyway.
 			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
@@ -106,7 +110,8 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 // versions get the same random numbers.
 func (ck *scenarioChecker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
-		spec.Seed, spec.Replications = b.spec.Seed, runs
+		spec.Seed = b.spec.Seed
+		spec.Replications = runs
 		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" (baseline)", nil)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
@@ -168,7 +173,8 @@ func (ck *scenarioChecker) simulateUntilConclusive(ctx context.Context, spec *sc
 		return nil, nil, err
 	}
 	if set == nil { // Time ran out before the configured number of runs finished, so use the partial result.
-		set, first = last, last
+		set = last
+		first = last
 	}
 	return set, first, nil
 }

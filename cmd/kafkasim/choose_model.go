@@ -34,7 +34,8 @@ func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *co
 // chooseModelForCheck returns the model for a scenario and its version in the baseline. A baseline keeps its model
 // until it is updated, if that model supports the scenario.
 func (ck *scenarioChecker) chooseModelForCheck(b *checkedScenario, isPaired bool) string {
-	current, stored := *b.spec, ""
+	current := *b.spec
+	stored := ""
 	specs := []*scenario.Spec{&current}
 	if b.baselineSpec != nil && !ck.opts.updateBaseline {
 		stored = cmp.Or(b.changeFromBaseline.Entry.Model, models.ModelOfEarlierReleases(b.baselineSpec))

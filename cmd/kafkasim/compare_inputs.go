@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.
@@ -130,7 +130,8 @@ func (s *session) parseComparisonInputs(sides []comparisonInput) ([]*scenario.Sp
 			return nil, err
 		}
 		side.text.overrides = changes
-		toRun, texts = append(toRun, side), append(texts, side.text)
+		toRun = append(toRun, side)
+		texts = append(texts, side.text)
 	}
 	specs, err := s.parseScenarios(texts, scenarioText.parse)
 	if err != nil {
@@ -156,7 +157,8 @@ const minCompareRuns = 12
 // replication count, at least minCompareRuns.
 func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 	var seed *uint64
-	replications, fixed := 0, false
+	replications := 0
+	fixed := false
 	for i := range sides {
 		sideSeed, n, ok := sides[i].seedAndRunCount()
 		if !ok {
@@ -167,7 +169,8 @@ func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 			seed = &sideSeed
 		}
 		if isSaved {
-			replications, fixed = n, true
+			replications = n
+			fixed = true
 		} else if !fixed {
 			replications = max(replications, n)
 		}

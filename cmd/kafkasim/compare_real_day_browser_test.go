@@ -14,7 +14,9 @@ import (
 func TestMeasuredDayComparisonRendersInBrowser(t *testing.T) {
 	chromium := browser.Require(t)
 	dir := t.TempDir()
-	scenario, measured, page := filepath.Join(dir, "run.yaml"), filepath.Join(dir, "measured.csv"), filepath.Join(dir, "real-day.html")
+	scenario := filepath.Join(dir, "run.yaml")
+	measured := filepath.Join(dir, "measured.csv")
+	page := filepath.Join(dir, "real-day.html")
 	text := `scenario: an-hour
 description: A day in short.
 duration: 1 min

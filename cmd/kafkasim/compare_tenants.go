@@ -114,18 +114,21 @@ func tenantClusterLayouts(base scenarioText, spec *scenario.Spec, all []scenario
 // dedicatedClusterSpec returns a spec in which tenant t runs alone, on as many brokers as the
 // capacity formulas of `kafkasim plan` require.
 func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
-	o, c := defaultPlanOptions(), &spec.Clusters[0]
+	o := defaultPlanOptions()
+	c := &spec.Clusters[0]
 	o.failureToSurvive = "broker"
 	q, err := o.planRequestFromSpec(spec.WithOnlyTenant(t))
 	if err != nil {
 		return nil, err
 	}
 	q.Demand.SetZoneCountFromCluster(c)
-	hardware, replicas := c.Brokers[0].Hardware, 0
+	hardware := c.Brokers[0].Hardware
+	replicas := 0
 	for _, i := range t.TopicIndexes {
 		replicas += spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor
 	}
-	b, minBrokers := plan.CapacityOf(hardware), max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))
+	b := plan.CapacityOf(hardware)
+	minBrokers := max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))
 	n := q.Demand.FewestSufficientBrokers(&b, minBrokers, max(minBrokers, replicas))
 	if n == 0 {
 		return nil, errors.New("the tenant has too few partitions for the number of brokers that its peak load needs")

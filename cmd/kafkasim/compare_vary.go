@@ -127,7 +127,8 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	values := make([][]string, len(variants))
 	specs := make([]*scenario.Spec, len(variants))
 	for i := range variants {
-		values[i], specs[i] = variants[i].variedValues, variants[i].spec
+		values[i] = variants[i].variedValues
+		specs[i] = variants[i].spec
 	}
 	s.chooseCommonModel(specs, "", o)
 	runs, interrupted, err := s.simulateScenarioVariants(ctx, variants, vary.VariantNames(keys, values), o)
@@ -168,7 +169,8 @@ func (s *session) simulateScenarioVariants(ctx context.Context, variants []scena
 		if len(variants[i].label) <= maxProgressLabelLen {
 			labels[i] = variants[i].label
 		}
-		spec, displayed := variants[i].spec, *variants[i].spec
+		spec := variants[i].spec
+		displayed := *variants[i].spec
 		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
 		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.modelName, Workers: o.parallelism}, s.newProgressDisplay(&displayed, o.quiet), nil)
 		if err != nil {
@@ -236,7 +238,8 @@ func (s *session) parseScenarioVariants(base scenarioText, commonOverrides []str
 				messages[i] = err.Error() + "\n"
 			}
 		}
-		variants[i].spec, anyInvalid = spec, anyInvalid || messages[i] != ""
+		variants[i].spec = spec
+		anyInvalid = anyInvalid || messages[i] != ""
 	}
 	if !anyInvalid {
 		return nil

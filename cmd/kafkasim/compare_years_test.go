@@ -36,9 +36,13 @@ func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Option
 	nines := result.Metric{Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4}}
 	set.Years = &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{Median: 0.002, P99: 0.005}}
 	if spec.Producers[0].Config.Acks == scenario.AcksAll {
-		set.Years.Latency.P99, nines.Mean, nines.CI95 = 0.009, 7.1, result.Interval{Low: 6.6, High: 7.7}
+		set.Years.Latency.P99 = 0.009
+		nines.Mean = 7.1
+		nines.CI95 = result.Interval{Low: 6.6, High: 7.7}
 		if spec.Topics[0].ReplicationFactor > 2 {
-			nines.Mean, nines.CI95, nines.Bound = 9.5, result.Interval{Low: 9.5, High: math.NaN()}, true
+			nines.Mean = 9.5
+			nines.CI95 = result.Interval{Low: 9.5, High: math.NaN()}
+			nines.Bound = true
 		}
 	}
 	available := result.Metric{Name: "produce.availability", Unit: "ratio", Kind: result.Ratio, Mean: 0.9999, CI95: result.Interval{Low: 0.9998, High: 0.99995}}
@@ -52,7 +56,9 @@ func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Option
 func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
-	file, page, table := filepath.Join(dir, "small.yaml"), filepath.Join(dir, "page.html"), filepath.Join(dir, "table.json")
+	file := filepath.Join(dir, "small.yaml")
+	page := filepath.Join(dir, "page.html")
+	table := filepath.Join(dir, "table.json")
 	if err := os.WriteFile(file, []byte(yearlyComparisonScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -160,7 +160,8 @@ const kafkaRulesDoc = "docs/kafka.md"
 // exists in that page.
 func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 	t.Parallel()
-	text, cited := mustReadFile(t, filepath.Join(repoRoot, kafkaRulesDoc)), 0
+	text := mustReadFile(t, filepath.Join(repoRoot, kafkaRulesDoc))
+	cited := 0
 	for _, folder := range []string{"cmd", "harness", "models", "reports", "scenarios"} {
 		err := fs.WalkDir(os.DirFS(filepath.Join(repoRoot, folder)), ".", func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !slices.Contains([]string{".go", ".txt", ".yaml"}, filepath.Ext(path)) {

@@ -44,7 +44,8 @@ func readDocPages(t *testing.T) []docPage {
 
 // parseDocPage extracts the code blocks of a Markdown page.
 func parseDocPage(name, text string) docPage {
-	p, end := docPage{name: name, text: text}, 0
+	p := docPage{name: name, text: text}
+	end := 0
 	for _, m := range regexp.MustCompile("(?ms)^```([a-z]*)\n(.*?)^```$").FindAllStringSubmatchIndex(text, -1) {
 		p.codeBlocks = append(p.codeBlocks, codeBlock{
 			language: text[m[2]:m[3]], text: text[m[4]:m[5]], byteOffset: m[4],

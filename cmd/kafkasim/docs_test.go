@@ -236,7 +236,8 @@ func readRegularFiles(t *testing.T, folders ...string) []string {
 // (testdata/docs/reader.txtar), and the files that the page shows.
 func (p docPage) newWorkDir(t *testing.T) string {
 	t.Helper()
-	dir, clone := t.TempDir(), mustAbs(t, repoRoot)
+	dir := t.TempDir()
+	clone := mustAbs(t, repoRoot)
 	entries, err := os.ReadDir(clone)
 	if err != nil {
 		t.Fatal(err)
@@ -284,7 +285,8 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman sudo; do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
 	out := t.TempDir()
 	for i, c := range commands {
-		text, brief := c.text, "1"
+		text := c.text
+		brief := "1"
 		if c.isWorkflowStep {
 			text = "(set -eo pipefail\nexport GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md GITHUB_OUTPUT=output.txt GITHUB_ACTION_PATH=\"$CLONE\" RUNNER_TEMP=\"$PWD/temp\"\n" + text + "\n)"
 		}

@@ -74,7 +74,8 @@ func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer
 		if err != nil {
 			return err
 		}
-		useTerms, lines := replayer.Results.About.UseScenarioTerms(), strings.Split(string(text), "\n")
+		useTerms := replayer.Results.About.UseScenarioTerms()
+		lines := strings.Split(string(text), "\n")
 		for i := range lines {
 			lines[i] = useTerms(lines[i])
 		}

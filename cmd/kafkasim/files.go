@@ -196,7 +196,8 @@ func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.manager, f.displayName = m, path
+	f.manager = m
+	f.displayName = path
 	if m.uncommittedFiles == nil {
 		m.uncommittedFiles = map[*outputFile]bool{}
 	}
@@ -365,7 +366,8 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 func (f *outputFile) moveIntoPlace() error {
 	originalName := f.displayName
 	if info, err := os.Stat(f.targetPath); err == nil && info.Size() > 0 && f.manager.isResultPartial {
-		f.displayName, f.targetPath = partialResultPath(f.displayName), partialResultPath(f.targetPath)
+		f.displayName = partialResultPath(f.displayName)
+		f.targetPath = partialResultPath(f.targetPath)
 	}
 	if err := f.manager.checkReplaceable(f.displayName, f.targetPath); err != nil { // Check again, because the command may have read the target as an input since the output was created.
 		return err
@@ -444,7 +446,8 @@ func (f *outputFile) withLock(work func() error) error {
 		info, statErr := os.Stat(name)
 		switch {
 		case statErr == nil && !info.ModTime().Equal(lockedAt):
-			lockedAt, since = info.ModTime(), time.Now()
+			lockedAt = info.ModTime()
+			since = time.Now()
 		case time.Since(since) < staleLockTimeout:
 		case statErr == nil: // Remove the stale lock file; the process that held it was probably killed.
 			_ = os.Remove(name)

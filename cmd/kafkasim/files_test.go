@@ -107,7 +107,8 @@ func TestOutputPreservesSymlink(t *testing.T) {
 func checkSymlinkPreserved(t *testing.T, old string) {
 	t.Helper()
 	dir := t.TempDir()
-	target, link := filepath.Join(dir, "target.json"), filepath.Join(dir, "link.json")
+	target := filepath.Join(dir, "target.json")
+	link := filepath.Join(dir, "link.json")
 	if old != "" {
 		if err := os.WriteFile(target, []byte(old), 0o600); err != nil {
 			t.Fatal(err)

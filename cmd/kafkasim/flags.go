@@ -73,7 +73,8 @@ func rewriteFlagError(cmd *cobra.Command, err error) error {
 
 // unknownFlagError suggests the command's most similar flag, or points to the help if none is close.
 func unknownFlagError(cmd *cobra.Command, unknown *pflag.NotExistError) error {
-	dashes, name := "--", unknown.GetSpecifiedName()
+	dashes := "--"
+	name := unknown.GetSpecifiedName()
 	if name == "region" && cmd.Flags().Lookup("catalogue") != nil {
 		return errors.New("there is no --region, because the built-in prices cover one US region per cloud; supply other prices with --catalogue FILE (see docs/planning.md)")
 	}

@@ -92,7 +92,8 @@ func (g *scenarioGenerator) maybeWriteLine(p float64, format string, args ...any
 
 // writeTopology writes the scenario's clusters, topics, producers and consumers.
 func (g *scenarioGenerator) writeTopology() {
-	g.brokerCount, g.rackCount = g.pickInt(1, 3, 3, 3, 6, 6, 12, 30), g.pickInt(1, 2, 3, 3)
+	g.brokerCount = g.pickInt(1, 3, 3, 3, 6, 6, 12, 30)
+	g.rackCount = g.pickInt(1, 2, 3, 3)
 	if g.withProbability(0.15) {
 		g.clusterNames = []string{"main", "other"}
 		g.writeLine("clusters:")
@@ -183,7 +184,8 @@ func (g *scenarioGenerator) randomConfig(section string, embed func(config strin
 	if g.withProbability(0.4) {
 		return ""
 	}
-	known, kept := g.settingsBySection[section], ""
+	known := g.settingsBySection[section]
+	kept := ""
 	for range 1 + g.IntN(6) {
 		setting := known[g.IntN(len(known))]
 		extended := setting[1] + ": " + g.unusualSettingValue(setting[2])
@@ -226,14 +228,16 @@ func (g *scenarioGenerator) unusualSettingValue(defaultValue string) string {
 
 func (g *scenarioGenerator) writeTopic(i int) {
 	name := fmt.Sprintf("t%d", i)
-	partitions, replicationFactor := g.pickInt(1, 3, 6, 12, 12, 60, 300), min(g.brokerCount, g.pickInt(1, 2, 3, 3, 3, 3, 4))
+	partitions := g.pickInt(1, 3, 6, 12, 12, 60, 300)
+	replicationFactor := min(g.brokerCount, g.pickInt(1, 2, 3, 3, 3, 3, 4))
 	entry := fmt.Sprintf("name: %s, partitions: %d, replication_factor: %d", name, partitions, replicationFactor)
 	if len(g.clusterNames) > 0 {
 		entry += ", cluster: " + g.clusterNames[i%len(g.clusterNames)]
 	}
 	before := g.scenarioYAML.String()
 	g.writeLine("  - {%s%s}", entry, g.randomConfig("topics.config", func(config string) string { return before + "  - {" + entry + config + "}\n" }))
-	g.topicNames, g.partitionNames = append(g.topicNames, name), append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
+	g.topicNames = append(g.topicNames, name)
+	g.partitionNames = append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
 }
 
 func (g *scenarioGenerator) randomProducer(i int) string {

@@ -47,7 +47,8 @@ func TestGeneratedPairs(t *testing.T) {
 	for name, sample := range sampleRows {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tester, row := newScenarioTester(t, name), 0
+			tester := newScenarioTester(t, name)
+			row := 0
 			for s := range tester.featureCatalog.PairwiseScenarios(tester.generatorTarget) {
 				if s.RejectionError != nil {
 					tester.checkRejected(t, s)

@@ -149,7 +149,9 @@ func TestInitFromPrometheus(t *testing.T) {
 	}
 	t.Cleanup(cluster.Close)
 	folder := t.TempDir()
-	path, measured, token := filepath.Join(folder, "mine.yaml"), filepath.Join(folder, "mine.measured.csv"), filepath.Join(folder, "token")
+	path := filepath.Join(folder, "mine.yaml")
+	measured := filepath.Join(folder, "mine.measured.csv")
+	token := filepath.Join(folder, "token")
 	if err := os.WriteFile(token, []byte("hunter2\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}

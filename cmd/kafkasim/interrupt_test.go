@@ -68,7 +68,8 @@ func TestInterruptAbandonsCommandThatReadsFiles(t *testing.T) {
 }
 
 func TestAbandonedCommandLeavesNoFile(t *testing.T) {
-	dir, release := t.TempDir(), make(chan struct{})
+	dir := t.TempDir()
+	release := make(chan struct{})
 	defer close(release)
 	p := fakeProgram()
 	p.startGracePeriod = expiredGracePeriod
@@ -105,7 +106,8 @@ func (f writerFunc) Write(text []byte) (int, error) {
 
 // The result is interrupted while it is printed, and printing resumes once the expired grace period is reported.
 func TestCompleteResultIsWrittenAfterGracePeriod(t *testing.T) {
-	path, expired := filepath.Join(t.TempDir(), "report.html"), make(chan struct{})
+	path := filepath.Join(t.TempDir(), "report.html")
+	expired := make(chan struct{})
 	p := fakeProgram()
 	p.startGracePeriod = expiredGracePeriod
 	p.simulate = func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {

@@ -37,7 +37,8 @@ objectives: [records.lost.acked == 0]
 func TestPartsOfLargeScenarioCoverAllDefaultRuns(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	path, merge := writeScenarioWithReducedRuns(t), []string{"merge"}
+	path := writeScenarioWithReducedRuns(t)
+	merge := []string{"merge"}
 	for _, runs := range []string{"1..10", "11..20"} {
 		merge = append(merge, path+runs+".json")
 		got := executeProgram(program{simulateRunRange: models.SimulateRunRange}, "run", path, "--part", runs, "--json", path+runs+".json")
@@ -54,7 +55,8 @@ func TestPartsOfLargeScenarioCoverAllDefaultRuns(t *testing.T) {
 func TestCheckOfLargeScenarioMatchesBaselineOfAllDefaultRuns(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	path, runs := writeScenarioWithReducedRuns(t), 0
+	path := writeScenarioWithReducedRuns(t)
+	runs := 0
 	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		runs = spec.Replications
 		return models.Simulate(ctx, spec, o)

@@ -13,9 +13,9 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 )
 
 // defaultToolTimeLimit ends a call before the 60 s after which many clients give up.
@@ -83,7 +83,8 @@ func (s *session) executeToolCall(ctx context.Context) error {
 		case code := <-done:
 			return silentExitError(code)
 		case <-canceled:
-			canceled, abandoned = nil, time.After(interruptGracePeriod)
+			canceled = nil
+			abandoned = time.After(interruptGracePeriod)
 		case <-abandoned: // The server may be gone, so this process cannot rely on being killed.
 			return silentExitError(exitInterrupted)
 		}

@@ -42,7 +42,8 @@ func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
 	t.Helper()
 	effort.SkipIfShort(t)
 	base := t.TempDir()
-	project, outside := filepath.Join(base, "project"), filepath.Join(base, "outside")
+	project := filepath.Join(base, "project")
+	outside := filepath.Join(base, "outside")
 	if err := errors.Join(
 		txtar.Write(txtar.Parse([]byte(mustReadFile(t, "testdata/mcp/files.txtar"))), base),
 		os.Symlink("../../outside", filepath.Join(project, "links/kafka")), syscall.Mkfifo(filepath.Join(project, "pipe"), 0o600),
@@ -51,7 +52,8 @@ func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
 	}
 	before := describeFiles(t, base)
 	cmd := exec.Command("kafkasim", append([]string{"mcp"}, flags...)...)
-	cmd.Dir, cmd.Stderr = filepath.Join(base, dir), os.Stderr
+	cmd.Dir = filepath.Join(base, dir)
+	cmd.Stderr = os.Stderr
 	cmd.Env = []string{"HOME=" + outside, "TMPDIR=" + outside, "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=summary.md", "TOKEN=" + privateText}
 	session, err := mcp.NewClient(&mcp.Implementation{Name: "test"}, nil).Connect(t.Context(), &mcp.CommandTransport{Command: cmd}, nil)
 	if err != nil {

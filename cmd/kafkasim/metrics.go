@@ -55,9 +55,13 @@ func listMetrics() []metricListing {
 
 // formatMetricList formats the metrics as a table with the description in the last column.
 func formatMetricList(all []metricListing, width int) []byte {
-	name, unit, kind := len("METRIC"), len("UNIT"), len("KIND")
+	name := len("METRIC")
+	unit := len("UNIT")
+	kind := len("KIND")
 	for _, m := range all {
-		name, unit, kind = max(name, len(m.Name)), max(unit, len(m.Unit)), max(kind, len(m.Kind))
+		name = max(name, len(m.Name))
+		unit = max(unit, len(m.Unit))
+		kind = max(kind, len(m.Kind))
 	}
 	var out bytes.Buffer
 	row := func(m metricListing) {

@@ -218,11 +218,15 @@ func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag 
 	if err != nil {
 		return err
 	}
-	p.workloadScenario, p.ScenarioSource, p.Spec, p.LoadAssumption = &l.scenarioText, l.scenarioText.source, l.spec, l.assumedLoadNote
+	p.workloadScenario = &l.scenarioText
+	p.ScenarioSource = l.scenarioText.source
+	p.Spec = l.spec
+	p.LoadAssumption = l.assumedLoadNote
 	if p.Request, err = o.planRequestFromSpec(p.Spec); err != nil {
 		return usageError(err)
 	}
-	p.Request.LowLoadFactor, p.Request.HighLoadFactor = l.minLoadFactor, l.maxLoadFactor
+	p.Request.LowLoadFactor = l.minLoadFactor
+	p.Request.HighLoadFactor = l.maxLoadFactor
 	return nil
 }
 
@@ -299,14 +303,17 @@ func (o *planOptions) planRequestFromFlags() (q *plan.SizingRequest, l plan.Dail
 		return nil, l, "", errors.Join(errs...)
 	}
 	q.Demand.ApplyObjectives(required)
-	q.Demand.ReplicationFactor, q.Demand.ConsumerGroupsPerByte = float64(o.replicationFactor), float64(o.consumerGroupCount)
+	q.Demand.ReplicationFactor = float64(o.replicationFactor)
+	q.Demand.ConsumerGroupsPerByte = float64(o.consumerGroupCount)
 	q.Demand.Autoscaled = o.autoscale && o.consumerGroupCount > 0
-	q.UncompressedShare, q.CanAutoscale = 1, true
+	q.UncompressedShare = 1
+	q.CanAutoscale = true
 	q.Demand.SetLoad(l)
 	if o.replicationFactor == 0 {
 		replicasReason = q.Demand.ChooseReplicationFactor(required)
 	}
-	q.LowLoadFactor, q.HighLoadFactor = float64(low/likely), float64(high/likely)
+	q.LowLoadFactor = float64(low / likely)
+	q.HighLoadFactor = float64(high / likely)
 	return q, l, replicasReason, nil
 }
 
@@ -353,7 +360,9 @@ func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.SizingRequ
 func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *plan.SizingRequest {
 	q := &plan.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
 	d := &q.Demand
-	q.CompressionRatio, d.FetchesFromFollowers, d.HasStandby = o.compressionRatio, o.readFrom == "nearest", o.hasStandby
+	q.CompressionRatio = o.compressionRatio
+	d.FetchesFromFollowers = o.readFrom == "nearest"
+	d.HasStandby = o.hasStandby
 	var err error
 	d.ConsumerThroughput, err = parseRate(o.throughputPerConsumer, recordSize)
 	errs.add("member", err)

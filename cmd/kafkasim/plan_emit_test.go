@@ -117,8 +117,12 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 	targets := [][3]string{{"msk", "msk", emitTerraform}, {"msk-express", "msk-express", emitTerraform}, {"gcp", platform.Strimzi, emitStrimzi}}
 	for seed := range effort.ByTestMode(6, 15, 300) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
-			random, dir, target := rng.New(uint64(seed), "emit", "settings"), t.TempDir(), targets[seed%len(targets)]
-			written, rules, path := generateDeployment(&random), platform.BuiltIn(target[1]), filepath.Join(dir, "mine.yaml")
+			random := rng.New(uint64(seed), "emit", "settings")
+			dir := t.TempDir()
+			target := targets[seed%len(targets)]
+			written := generateDeployment(&random)
+			rules := platform.BuiltIn(target[1])
+			path := filepath.Join(dir, "mine.yaml")
 			broker, _ := json.Marshal(written.broker)
 			topic, _ := json.Marshal(written.topic)
 			source := fmt.Sprintf("scenario: mine\nduration: 24 h\ncluster: {kafka: %q, brokers: 3, racks: 3, controllers: 3, config: %s}\n"+
@@ -143,7 +147,9 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 
 func checkDeployment(t *testing.T, rules *platform.Platform, written, emitted deployment, spec *scenario.Spec, got *capacity.RecommendationJSON) {
 	t.Helper()
-	c, topic, notes := &spec.Clusters[0], &spec.Topics[0], strings.Join(got.PlatformNotes, "\n")
+	c := &spec.Clusters[0]
+	topic := &spec.Topics[0]
+	notes := strings.Join(got.PlatformNotes, "\n")
 	version := c.Version.String()
 	if emitted.version == "" || emitted.version != rules.Versions[version] || version != written.version && !strings.Contains(notes, version) {
 		t.Errorf("%s is simulated and %q is emitted, with the notes %q", version, emitted.version, notes)
@@ -176,8 +182,12 @@ func checkDeployment(t *testing.T, rules *platform.Platform, written, emitted de
 func TestTieredStorageOnMSKIsPricedForAtLeastThreeDays(t *testing.T) {
 	t.Parallel()
 	const flags = "--no-proof --in 100MB/s --provider msk --optimize --retention "
-	one, three, four := mustPlan(t, nil, flags+"1d"), mustPlan(t, nil, flags+"3d"), mustPlan(t, nil, flags+"4d")
-	a, b, c := one.Plans[0].MonthlyPrice, three.Plans[0].MonthlyPrice, four.Plans[0].MonthlyPrice
+	one := mustPlan(t, nil, flags+"1d")
+	three := mustPlan(t, nil, flags+"3d")
+	four := mustPlan(t, nil, flags+"4d")
+	a := one.Plans[0].MonthlyPrice
+	b := three.Plans[0].MonthlyPrice
+	c := four.Plans[0].MonthlyPrice
 	if math.Round(a) != math.Round(b) || c <= b {
 		t.Errorf("1, 3 and 4 days cost %.0f, %.0f and %.0f", a, b, c)
 	}

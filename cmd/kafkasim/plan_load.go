@@ -138,7 +138,9 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		if err != nil {
 			return usageError(fmt.Errorf("--in: %w", err))
 		}
-		likely, w.minLoadFactor, w.maxLoadFactor = middle, float64(low/middle), float64(high/middle)
+		likely = middle
+		w.minLoadFactor = float64(low / middle)
+		w.maxLoadFactor = float64(high / middle)
 	} else {
 		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; set the actual rate with --in, as in --in 50MB/s",
 			format.ByteRate(float64(likely), 3), format.Count(topics, "topic"))
@@ -160,7 +162,8 @@ func (w *planWorkload) writeOverridesIntoSource() error {
 	}
 	all := w.scenarioText.overrides
 	source, skipped := rewrite.SetInPlace(string(w.scenarioText.source), all)
-	w.scenarioText.source, w.scenarioText.overrides = []byte(source), skipped
+	w.scenarioText.source = []byte(source)
+	w.scenarioText.overrides = skipped
 	spec, problems := w.scenarioText.parse()
 	if len(problems) > 0 || spec.SHA256 != w.spec.SHA256 {
 		return usageError(fmt.Errorf("%s cannot be applied to the planned scenario; make this change in %s", formatOverrideFlags(all), w.scenarioText.name))

@@ -37,8 +37,10 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
-	file, planned := filepath.Join(dir, "found.yaml"), filepath.Join(dir, "planned.yaml")
-	blank, finiteRetention := "producers:\n  - {name: app, topic: events, rate: fill-in, record_size: 1 KiB}   # by hand\n", "topics.idle.config.retention.ms=86400000"
+	file := filepath.Join(dir, "found.yaml")
+	planned := filepath.Join(dir, "planned.yaml")
+	blank := "producers:\n  - {name: app, topic: events, rate: fill-in, record_size: 1 KiB}   # by hand\n"
+	finiteRetention := "topics.idle.config.retention.ms=86400000"
 	for _, c := range []struct {
 		name, extraYAML string
 		args            []string

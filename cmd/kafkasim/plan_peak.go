@@ -179,7 +179,8 @@ func (s *session) findSafeFix(ctx context.Context, spec *scenario.Spec, set *res
 		return nil
 	}
 	fewer := *spec
-	fewer.Replications, fewer.Precision = set.Replications, nil
+	fewer.Replications = set.Replications
+	fewer.Precision = nil
 	set, err := s.simulateWithProgress(ctx, &fewer, kafkasim.Options{Plane: set.Plane, SkipReplay: true}, silentProgress(), nil)
 	if err != nil || set.Cause == nil {
 		return nil

@@ -69,19 +69,22 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 	case strings.HasPrefix(m.name, "express"):
 		disk = ""
 	case strings.HasPrefix(m.name, "i3en"):
-		disk, hours = ", disk: 2500 GB", 2
+		disk = ", disk: 2500 GB"
+		hours = 2
 	}
 	var topicLines, producers, groups []string
 	for i := range topics {
 		rate, size, partitions := total/float64(topics), pick(2, 5, 10), pick(6, 12, 24)
-		curve, keys := fmt.Sprintf("%.2f MB/s", rate), ""
+		curve := fmt.Sprintf("%.2f MB/s", rate)
+		keys := ""
 		if r.IntN(2) == 0 {
 			curve = fmt.Sprintf("{shape: diurnal, peak: %s, peak_to_trough: 3}", curve)
 		}
 		if r.IntN(4) == 0 {
 			keys = fmt.Sprintf(", keys: {count: 10000, skew: %g}", pick(0, 0.8))
 		}
-		members, scaler := partitions/pick(1, 2, 3), ""
+		members := partitions / pick(1, 2, 3)
+		scaler := ""
 		if r.IntN(5) == 0 {
 			scaler = fmt.Sprintf(", autoscaler: {kind: keda, lag_threshold: 1000, min: 2, max: %.0f}", members)
 		}
@@ -114,7 +117,8 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 	effort.SkipIfShort(t)
 	var held, changed, missed int
 	for i := range cmp.Or(*peakSeedCount, effort.ByTestMode(1, 1, 100)) {
-		seed, dir := *firstPeakSeed+i, t.TempDir()
+		seed := *firstPeakSeed + i
+		dir := t.TempDir()
 		text, flags := generatePeakQuestion(seed)
 		writeFileUnder(t, dir, "s.yaml", text)
 		path := filepath.Join(dir, "s.yaml")

@@ -185,7 +185,9 @@ func (s *session) planProviders(isFlagSet func(flag string) bool, args []string,
 	}
 	for _, c := range catalogues {
 		p := new(request)
-		p.InstanceCatalogue, p.OutputPath, p.ParseScenario = c, cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath), p.parsePlannedScenario
+		p.InstanceCatalogue = c
+		p.OutputPath = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath)
+		p.ParseScenario = p.parsePlannedScenario
 		if o.emitFormat != "" {
 			c.UseDefaultPlatform()
 		}
@@ -242,7 +244,9 @@ func (s *session) compressWorkload(p *capacityPlanningState) error {
 		return err
 	}
 	err := w.writeOverridesIntoSource()
-	p.workloadScenario, p.ScenarioSource, p.Spec = &w.scenarioText, w.scenarioText.source, w.spec
+	p.workloadScenario = &w.scenarioText
+	p.ScenarioSource = w.scenarioText.source
+	p.Spec = w.spec
 	return err
 }
 
@@ -275,7 +279,8 @@ func (s *session) verifyProvider(ctx context.Context, p *capacityPlanningState, 
 	if err != nil || !o.comparesSafety || p.CheaperRunnerUp() == nil {
 		return err
 	}
-	second.Recommendation.Plans, second.Recommendation.Alternatives = []plan.Plan{*p.CheaperRunnerUp()}, slices.Clone(p.Recommendation.Alternatives)
+	second.Recommendation.Plans = []plan.Plan{*p.CheaperRunnerUp()}
+	second.Recommendation.Alternatives = slices.Clone(p.Recommendation.Alternatives)
 	second.exitErr, err = s.verifyPlans(ctx, &second, o)
 	if err == nil && second.exitErr == nil && second.CompareRank(&p.Planner) < 0 {
 		*p = second

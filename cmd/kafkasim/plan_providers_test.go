@@ -80,7 +80,8 @@ func TestEmittedFilesImportAsPlannedCluster(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		c, topic := &spec.Clusters[0], &spec.Topics[0]
+		c := &spec.Clusters[0]
+		topic := &spec.Topics[0]
 		h := c.Brokers[0].Hardware
 		if strings.HasPrefix(h.Name, "express.") {
 			c.Config.ReplicaFetchers = 0 // MSK manages this setting.
@@ -95,7 +96,9 @@ func TestEmittedFilesImportAsPlannedCluster(t *testing.T) {
 		"--provider aws --machines m7g.4xlarge --emit strimzi --local-retention 2h", "--provider msk --machines m7g.4xlarge --emit terraform --local-retention 2h",
 	} {
 		dir := t.TempDir()
-		out, planned, imported := filepath.Join(dir, "out"), filepath.Join(dir, "planned.yaml"), filepath.Join(dir, "imported.yaml")
+		out := filepath.Join(dir, "out")
+		planned := filepath.Join(dir, "planned.yaml")
+		imported := filepath.Join(dir, "imported.yaml")
 		best := mustPlan(t, nil, "--in 150MB/s --retention 1d --no-proof "+flags, "--out", out, "--write", planned).Plans[0]
 		if got := executeCommand(nil, "init", "--from", out, imported); got.exitCode != exitOK {
 			t.Fatalf("%s: %+v", flags, got)
@@ -180,7 +183,11 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestSafetyOptionsAreSimulatedAsPriced")
 	t.Parallel()
 	options := mustPlan(t, models.Simulate, "--in 1MB/s --record 20KB --retention 1d --groups 0 --machines m7g.large --safety").SafetyOptions
-	planned, acks, replicas, zone, standby := options[0], options[1], options[2], options[3], options[4]
+	planned := options[0]
+	acks := options[1]
+	replicas := options[2]
+	zone := options[3]
+	standby := options[4]
 	for _, o := range []capacity.SafetyOption{acks, replicas, zone} {
 		if o.Durability.IsLowerBound || !planned.Durability.IsLowerBound || o.Cluster.MonthlyPrice > planned.Cluster.MonthlyPrice {
 			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f", o.Name, o.Durability.Nines, o.Cluster.MonthlyPrice, planned.Durability.Nines, planned.Cluster.MonthlyPrice)

@@ -50,7 +50,8 @@ func TestWrittenPlanHoldsAsAnExistingCluster(t *testing.T) {
 
 func TestRejectedEmitSuggestsACommandThatWorks(t *testing.T) {
 	t.Parallel()
-	path, out := writeKeyedWorkload(t, 0), t.TempDir()
+	path := writeKeyedWorkload(t, 0)
+	out := t.TempDir()
 	for _, input := range []string{path, "--cluster=" + path} {
 		got := executeCommand(nil, "plan", input, "--traffic", "2x", "--for", "4d", "--emit", "terraform", "--out", out)
 		const want = "--set 'traffic={factor: 2}' --provider msk --emit terraform --out"

@@ -61,7 +61,8 @@ func executePlan(t *testing.T, simulate models.Simulator, args ...string) (comma
 func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
-	written, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.html")
+	written := filepath.Join(dir, "cluster.yaml")
+	page := filepath.Join(dir, "plan.html")
 	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--report", page}
 	got, decoded := executePlan(t, simulatorOverloadedBelow(12), args...)
 	if got.exitCode != exitOK {
@@ -130,7 +131,8 @@ func TestPlanCommandFailsIfEveryClusterIsOverloaded(t *testing.T) {
 // are printed and written to files after an interrupt.
 func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	messages := golden.NewMessages(t)
-	dir, simulations := t.TempDir(), 0
+	dir := t.TempDir()
+	simulations := 0
 	cluster := filepath.Join(dir, "cluster.yaml")
 	got, decoded := executePlan(t, func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		simulations++
@@ -237,7 +239,9 @@ producers: [{name: app, topic: events, rate: 40 MB/s, record_size: 10 KiB, clien
 // and with an autoscaler.
 func TestWrittenScenarioUsesPlannedConsumerCounts(t *testing.T) {
 	dir := t.TempDir()
-	file, written, jsonPath := filepath.Join(dir, "load.yaml"), filepath.Join(dir, "planned.yaml"), filepath.Join(dir, "plan.json")
+	file := filepath.Join(dir, "load.yaml")
+	written := filepath.Join(dir, "planned.yaml")
+	jsonPath := filepath.Join(dir, "plan.json")
 	text := `scenario: load
 duration: 24 h
 cluster: {brokers: 3, racks: 3}
@@ -271,7 +275,8 @@ consumers:
 		t.Fatalf("%v\n%s", problems, mustReadFile(t, written))
 	}
 	all := decoded.Plans[0].ConsumersPerGroup
-	part, g := (all+3)/4, spec.Groups
+	part := (all + 3) / 4
+	g := spec.Groups
 	if g[0].Members != all || g[1].Members != part || g[2].Autoscaler.Max != all || all < 8 {
 		t.Errorf("the plan says %d members, and the file\n%s", all, mustReadFile(t, written))
 	}

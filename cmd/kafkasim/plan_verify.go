@@ -98,7 +98,8 @@ func (p *capacityPlanningState) noteUnverifiedPlans(ctx context.Context, plans [
 	if len(names) == 0 {
 		return
 	}
-	message, hint := "not simulated", "use --machines "+plans[0].Machine.Name+" to simulate the first of them"
+	message := "not simulated"
+	hint := "use --machines " + plans[0].Machine.Name + " to simulate the first of them"
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		message += fmt.Sprintf(" within %v", o.maxTime)
 		hint = fmt.Sprintf("allow more time with --max-time %.0fm", math.Ceil(10*o.maxTime.Minutes()))
@@ -121,7 +122,9 @@ func (s *session) simulatePlan(ctx context.Context, spec *scenario.Spec, quiet b
 func (p *capacityPlanningState) parsePlannedScenario(source []byte, overrides ...scenario.Override) (*scenario.Spec, error) {
 	planned := scenarioText{name: "the planned scenario", source: source}
 	if p.workloadScenario != nil {
-		planned.name, planned.readFile, planned.overrides = p.workloadScenario.name, p.workloadScenario.readFile, p.workloadScenario.overrides
+		planned.name = p.workloadScenario.name
+		planned.readFile = p.workloadScenario.readFile
+		planned.overrides = p.workloadScenario.overrides
 	}
 	planned.overrides = slices.Concat(planned.overrides, overrides)
 	spec, problems := planned.parse()

@@ -37,7 +37,8 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlannin
 		case err != nil:
 			return nil, err
 		default:
-			p.DurabilityVerdicts, p.DurabilityCoverage = set.Objectives, set.Years.DescribeCoverage()
+			p.DurabilityVerdicts = set.Objectives
+			p.DurabilityCoverage = set.Years.DescribeCoverage()
 			if slices.ContainsFunc(p.DurabilityVerdicts, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }) {
 				exitErr = silentExitError(exitObjectiveFailed)
 			}

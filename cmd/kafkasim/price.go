@@ -33,7 +33,8 @@ func providerOf(spec *scenario.Spec) string {
 
 // addAuditCost adds the monthly cost of the audited cluster to a report, or a note on why it is unknown.
 func addAuditCost(r *audit.Report, in *auditInput) {
-	o, spec := defaultPlanOptions(), in.setup.Spec
+	o := defaultPlanOptions()
+	spec := in.setup.Spec
 	c := &spec.Clusters[0]
 	if in.setup.IsTrafficAssumed && plan.ProviderOf(c.Brokers[0].Hardware) == "" {
 		r.Assumptions = append(r.Assumptions, "The cost is not shown, because the instance type and the traffic are unknown. Add --rate for an estimate.")

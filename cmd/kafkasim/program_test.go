@@ -192,7 +192,8 @@ func TestFlagsReachTheSimulator(t *testing.T) {
 	var spec *scenario.Spec
 	var options models.Options
 	executeCommand(func(_ context.Context, s *scenario.Spec, o models.Options) (*result.Set, error) {
-		spec, options = s, o
+		spec = s
+		options = o
 		return nil, errors.New("enough")
 	}, "run", "leader-crash-acks-1", "--seed", "42", "--replications", "3", "--plane", "batch", "--parallel", "5",
 		"--set", "seed=7", "--set", "drain=5 s")
@@ -235,7 +236,8 @@ func TestClosedStdoutPipeIsNotAnError(t *testing.T) {
 	}
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), "kafkasim", "metrics")
-	cmd.Stdout, cmd.Stderr = writer, &stderr
+	cmd.Stdout = writer
+	cmd.Stderr = &stderr
 	if err := cmd.Run(); err != nil || stderr.Len() > 0 {
 		t.Errorf("%v, want silence; stderr:\n%s", err, stderr.String())
 	}

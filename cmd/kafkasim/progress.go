@@ -116,15 +116,19 @@ func (p *progressDisplay) setFraction(phase progress.Phase, fraction float64) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if fraction == 0 {
-		p.state.phaseStartedAt, p.state.sample = time.Now(), ""
+		p.state.phaseStartedAt = time.Now()
+		p.state.sample = ""
 	}
-	p.state.phase, p.state.fraction = phase, fraction
+	p.state.phase = phase
+	p.state.fraction = fraction
 }
 
 func (p *progressDisplay) setRunProgress(done, total int) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.state.runsDone, p.state.runs, p.state.sample = done, total, ""
+	p.state.runsDone = done
+	p.state.runs = total
+	p.state.sample = ""
 }
 
 // setIncidentProgress notes what the batch model is simulating for the flow or yearly model. total is 0 if it is unknown.
@@ -142,7 +146,8 @@ func (p *progressDisplay) setIncidentProgress(description string, done, total in
 func (p *progressDisplay) endRuns() {
 	p.mutex.Lock()
 	state := p.state
-	p.state.phase, p.state.runs = progress.Phase{}, 0
+	p.state.phase = progress.Phase{}
+	p.state.runs = 0
 	p.mutex.Unlock()
 	if p.style == plainProgress && state.runsDone > 0 {
 		p.session.logf("%s: %s in %.1f s", state.name, formatRunCount(state.runsDone, state.runs), time.Since(p.startedAt).Seconds())
@@ -165,7 +170,8 @@ func (s *session) showSteps(ctx context.Context, command, firstStep string, quie
 	if p.style == plainProgress {
 		p = silentProgress()
 	}
-	p.state.hasOnlySteps, p.state.phaseStartedAt = true, p.startedAt
+	p.state.hasOnlySteps = true
+	p.state.phaseStartedAt = p.startedAt
 	p.setStep(firstStep)
 	_, stop = p.start(ctx)
 	return p, stop
@@ -183,7 +189,8 @@ func (s *progressState) percent() string { return fmt.Sprintf("%d %%", min(99, i
 // describe returns the phase and the time that is left of it, such as "3 of 20 runs, about 12 s left".
 func (s *progressState) describe(now time.Time) string {
 	const minFraction = 0.001 // The set-up at the start of a phase would dominate the estimate.
-	text, estimate := s.phase.Name, "about"
+	text := s.phase.Name
+	estimate := "about"
 	if s.phase.MayEndEarly {
 		estimate = "up to"
 	}
@@ -213,7 +220,8 @@ func (s *progressState) bar(now time.Time, columns int) string {
 // least a fifth of all. The time left and the sample are omitted if they do not fit.
 func (s *progressState) layOutBar(now time.Time, columns int) string {
 	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
-	cells, minName := min(columns/columnsPerCell, maxCells), min(utf8.RuneCountInString(s.name), columns/columnsPerNameColumn)
+	cells := min(columns/columnsPerCell, maxCells)
+	minName := min(utf8.RuneCountInString(s.name), columns/columnsPerNameColumn)
 	bar := fmt.Sprintf(" [%-*s] %4s  ", cells, strings.Repeat("=", int(s.fraction*float64(cells))), s.percent())
 	rest := bar + s.describe(now)
 	if minName+len(rest) >= columns {
@@ -229,7 +237,8 @@ func (s *progressState) layOutBar(now time.Time, columns int) string {
 // shortenName cuts characters from the middle of a name. It keeps more of the end, in which variants differ.
 func shortenName(name string, length int) string {
 	const charactersPerHeadCharacter = 3
-	runes, head := []rune(name), length/charactersPerHeadCharacter
+	runes := []rune(name)
+	head := length / charactersPerHeadCharacter
 	if len(runes) <= length {
 		return name
 	}

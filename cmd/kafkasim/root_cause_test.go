@@ -14,7 +14,8 @@ import (
 // that section must give the same cause for the lag.
 func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 	effort.SkipIfShort(t)
-	whyLine, rootCause := regexp.MustCompile(`\n  Why +(.*(?:\n {4,}.*)*)`), regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
+	whyLine := regexp.MustCompile(`\n  Why +(.*(?:\n {4,}.*)*)`)
+	rootCause := regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, c := range []struct {
 		file, model string
@@ -38,7 +39,8 @@ func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 				effort.SkipUnlessLong(t, "the other scenarios")
 			}
 			out := executeWithoutSearch(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml", "--plane", c.model, "--runs", "1", "--quiet", "--explain")
-			why, causes := whyLine.FindStringSubmatch(out.stdout), rootCause.FindAllStringSubmatch(out.stdout, -1)
+			why := whyLine.FindStringSubmatch(out.stdout)
+			causes := rootCause.FindAllStringSubmatch(out.stdout, -1)
 			if out.exitCode != 0 || why == nil || len(causes) < c.causes {
 				t.Fatalf("exit code %d:\n%s%s", out.exitCode, out.stdout, out.stderr)
 			}

@@ -13,7 +13,8 @@ import (
 // specForNines returns the scenario that --nines simulates. The objectives and alert rules apply only to the main result.
 func specForNines(spec *scenario.Spec) *scenario.Spec {
 	yearly := spec.ExtendedToYears(1)
-	yearly.Objectives, yearly.Alerts = nil, nil
+	yearly.Objectives = nil
+	yearly.Alerts = nil
 	return yearly
 }
 

@@ -48,7 +48,8 @@ func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {
 	for name, text := range largeScenarioGenerators() {
 		bestRatio := math.Inf(1)
 		for range 3 {
-			smallTime, largeTime := measureCPUTime(t, text(baseSize)), measureCPUTime(t, text(factor*baseSize))
+			smallTime := measureCPUTime(t, text(baseSize))
+			largeTime := measureCPUTime(t, text(factor*baseSize))
 			bestRatio = min(bestRatio, float64(largeTime)/float64(smallTime))
 			if bestRatio < limit {
 				break

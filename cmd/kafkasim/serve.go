@@ -62,7 +62,9 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 		return err
 	}
 	if len(texts) > 0 {
-		config.Name, config.Source, config.ReadFile = texts[0].name, texts[0].source, texts[0].readFile
+		config.Name = texts[0].name
+		config.Source = texts[0].source
+		config.ReadFile = texts[0].readFile
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(o.port))
 	if err != nil {

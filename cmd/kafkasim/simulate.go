@@ -15,7 +15,10 @@ import (
 func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	ctx, stop := p.start(ctx)
 	defer stop()
-	o.Progress, o.Alerts, o.Cache, o.SkipSearch = p.setRunProgress, loadAlerts, &s.incidentCache, s.skipSearch
+	o.Progress = p.setRunProgress
+	o.Alerts = loadAlerts
+	o.Cache = &s.incidentCache
+	o.SkipSearch = s.skipSearch
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.SamplingProgress = p.setIncidentProgress
 		if adjust != nil {
@@ -32,6 +35,7 @@ func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec,
 // for the root cause.
 func (s *session) simulateForVerdicts(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	fixed := *spec
-	fixed.Precision, o.SkipCause = nil, true
+	fixed.Precision = nil
+	o.SkipCause = true
 	return s.simulateWithProgress(ctx, &fixed, o, p, adjust)
 }

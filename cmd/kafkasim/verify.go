@@ -332,7 +332,8 @@ func (v *predictionVerifier) predictAndMeasure(ctx context.Context, spec *scenar
 		}
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}
-	v.specs, v.predictionsAndMeasurements = append(v.specs, spec), append(v.predictionsAndMeasurements, verify.NewInput(predicted, measured))
+	v.specs = append(v.specs, spec)
+	v.predictionsAndMeasurements = append(v.predictionsAndMeasurements, verify.NewInput(predicted, measured))
 	if err != nil {
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}

@@ -49,7 +49,8 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	if err != nil {
 		return exitRuntimeError, err
 	}
-	compared.Version, compared.Series = kafkasim.Version, v.series
+	compared.Version = kafkasim.Version
+	compared.Series = v.series
 	compared.Partial = compared.Partial || len(v.predictionsAndMeasurements) < scenarioCount
 	provenance := v.hardware.provenance
 	provenance.HardwareProfileCount = len(v.hardware.hardwareSamples)

@@ -51,7 +51,8 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 			return nil, nil, err
 		}
 		measured.overrides = append(measured.overrides, texts[i].overrides...)
-		sets[i], texts[i] = set, measured
+		sets[i] = set
+		texts[i] = measured
 	}
 	if specs, err = s.parseScenarios(texts, scenarioText.parse); err != nil {
 		return nil, nil, err

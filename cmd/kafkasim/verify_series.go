@@ -14,11 +14,11 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/suite"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -101,7 +101,8 @@ func (x *series) loadScenarios() error {
 		if err = cmp.Or(err, x.loadAttempts(c)); err != nil {
 			return err
 		}
-		c.text, x.scenarios = text, append(x.scenarios, c)
+		c.text = text
+		x.scenarios = append(x.scenarios, c)
 	}
 	return nil
 }
@@ -128,7 +129,8 @@ func (x *series) writeText(path, text string) error {
 
 // hardware returns the profile of --hardware, or else the series' calibration, which is made only once.
 func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
-	o, dir := x.options, filepath.Join(x.dir, "calibration")
+	o := x.options
+	dir := filepath.Join(x.dir, "calibration")
 	saved := verifyOptions{savedMeasurementDir: x.dir, hardwareProfile: o.hardwareProfile}
 	if err := x.findSavedProfile(&saved); err != nil && o.savedMeasurementDir != "" {
 		return nil, err
@@ -180,7 +182,8 @@ func (x *series) writeMisses(summary *verify.Series) error {
 	if o.artifactDir == "" {
 		return nil
 	}
-	dir, count := filepath.Join(o.artifactDir, "misses"), 0
+	dir := filepath.Join(o.artifactDir, "misses")
+	count := 0
 	runs := strconv.Itoa(o.simulatedRunCount) // A single scenario has another default, and so other intervals.
 	for _, c := range x.scenarios {
 		path := filepath.Join(dir, c.name+".yaml")

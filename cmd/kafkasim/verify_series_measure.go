@@ -134,7 +134,8 @@ func (x *series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 		return errors.New(problems[0].Message)
 	}
 	kafka := x.options.realKafkaOptions(x.session, spec)
-	kafka.firstRepetition, kafka.maxRetries = len(c.repetitions), max(0, kafka.maxRetries-c.countDiscarded(verify.RunDisturbed))
+	kafka.firstRepetition = len(c.repetitions)
+	kafka.maxRetries = max(0, kafka.maxRetries-c.countDiscarded(verify.RunDisturbed))
 	kafka.onDisturbance = func(w diag.Warning) error { return x.discard(c, verify.RunDisturbed, w.Detail) }
 	kafka.onRepetition = func(header result.Header, r result.Replication) error {
 		defer p.report()

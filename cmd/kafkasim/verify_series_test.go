@@ -50,7 +50,9 @@ func (k *fakeSeriesKafka) measure(_ context.Context, spec *scenario.Spec, o real
 // executeSeries runs a series of three scenarios with the given model and Kafka.
 func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSeriesKafka, args ...string) commandResult {
 	p := fakeProgram()
-	p.simulate, p.measureOnRealKafka, p.getenv = fakeLeaderCrashSimulator(sessionTimeout), kafka.measure, func(string) string { return "" }
+	p.simulate = fakeLeaderCrashSimulator(sessionTimeout)
+	p.measureOnRealKafka = kafka.measure
+	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
 	args = append([]string{"verify", "--suite", "generated", "--seed", "5", "--count", "3", "--runs", "39", "--hardware", "container"}, args...)
 	return commandResult{p.run(ctx, args, strings.NewReader(""), &stdout, &stderr), stdout.String(), stderr.String()}
@@ -58,7 +60,8 @@ func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSerie
 
 func TestSeriesResumesAfterInterruptAndFailure(t *testing.T) {
 	effort.SkipIfShort(t)
-	whole, resumed := t.TempDir(), t.TempDir()
+	whole := t.TempDir()
+	resumed := t.TempDir()
 	succeed := func(string) error { return nil }
 	executeSeries(t.Context(), 9, &fakeSeriesKafka{before: succeed}, "--keep", whole)
 
@@ -76,7 +79,8 @@ func TestSeriesResumesAfterInterruptAndFailure(t *testing.T) {
 	if got := executeSeries(ctx, 9, kafka, "--keep", resumed, "--repeat-disturbed", "1"); got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "1 of 6 repetitions") {
 		t.Fatalf("the interrupted series: %+v", got)
 	}
-	kafka.attempts, kafka.before = nil, succeed
+	kafka.attempts = nil
+	kafka.before = succeed
 	got := executeSeries(t.Context(), 9, kafka, "--keep", resumed, "--json", "-")
 	if want := []string{"generated-5-02/2", "generated-5-03/1", "generated-5-03/2", "generated-5-01/1", "generated-5-01/2"}; !slices.Equal(kafka.attempts, want) {
 		t.Errorf("the resumed series measured %v, want %v", kafka.attempts, want)

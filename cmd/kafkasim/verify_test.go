@@ -100,7 +100,8 @@ func fakeLeaderCrashSimulator(sessionTimeout float64) models.Simulator {
 // predicts them correctly.
 func fakeKafkaMeasurement(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 	measured := *spec
-	measured.Replications, measured.Seed = o.repetitions, o.seed
+	measured.Replications = o.repetitions
+	measured.Seed = o.seed
 	return syntheticLeaderCrashResult(&measured, result.Measured, 9)
 }
 

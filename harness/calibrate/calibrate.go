@@ -92,7 +92,8 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 		o.ReportProgress = func(int) {}
 	}
 	p := &Profile{Hardware: o.InitialHardware, Provenance: o.Provenance}
-	p.Provenance.InitialProfileName, p.Provenance.Seed = o.InitialHardware.Name, o.Seed
+	p.Provenance.InitialProfileName = o.InitialHardware.Name
+	p.Provenance.Seed = o.Seed
 	if p.Provenance.Date == "" {
 		p.Provenance.Date = today()
 	}
@@ -314,7 +315,8 @@ func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 
 // addCPUContentionWarning adds a warning if the machine is too slow for the calibration load.
 func (p *Profile) addCPUContentionWarning() {
-	peakCores, cores := 0.0, float64(p.Provenance.Machine.Cores)
+	peakCores := 0.0
+	cores := float64(p.Provenance.Machine.Cores)
 	for i := range p.MetricComparisons {
 		if p.MetricComparisons[i].Metric == coresInUseMetric {
 			peakCores = max(peakCores, p.MetricComparisons[i].Measured)
@@ -330,7 +332,8 @@ func (p *Profile) addCPUContentionWarning() {
 // that the measurements do not determine or that are highly correlated.
 func (p *Profile) addFitWarnings() {
 	p.addCPUContentionWarning()
-	poorCount, worst := 0, 0
+	poorCount := 0
+	worst := 0
 	for i := range p.MetricComparisons {
 		if math.Abs(p.MetricComparisons[i].RelativeError()) > poorFitRelativeError {
 			poorCount++

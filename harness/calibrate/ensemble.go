@@ -43,7 +43,8 @@ func (s *hardwareProfileSearch) searchEnsemble(ctx context.Context) (best []floa
 		}
 		for j := range points {
 			if cost := s.fitLoss(points[j], predicted[j]); cost < minCost {
-				best, minCost = points[j], cost
+				best = points[j]
+				minCost = cost
 			}
 		}
 		if iteration == ensembleIterations {
@@ -61,7 +62,8 @@ func (s *hardwareProfileSearch) searchEnsemble(ctx context.Context) (best []floa
 // with statistical linearization (Chada, Chen and Sanz-Alonso, Iterative Ensemble Kalman Methods: A
 // Unified Perspective with Some New Variants, 2021).
 func (s *hardwareProfileSearch) updateEnsemble(points, predicted [][]float64) ([][]float64, error) {
-	x, targetValues := centerColumns(points), centerColumns(predicted)
+	x := centerColumns(points)
+	targetValues := centerColumns(predicted)
 	var regression mat.Dense
 	if err := regression.Solve(x, targetValues); err != nil {
 		return nil, fmt.Errorf("cannot estimate gradients: %w", err)

@@ -108,7 +108,8 @@ func (s *hardwareProfileSearch) simulateScenarios(ctx context.Context, x []float
 			continue
 		}
 		candidate := *spec.WithHardware(&h)
-		candidate.Replications, candidate.Seed = replications, seed
+		candidate.Replications = replications
+		candidate.Seed = seed
 		set, err := s.simulate(ctx, &candidate, models.Options{Plane: modelname.Batch, Workers: s.workers})
 		if err != nil {
 			return nil, fmt.Errorf("simulate %s: %w", spec.Name, err)
@@ -244,7 +245,8 @@ func addScaled(x, step []float64, scale float64) []float64 {
 func (s *hardwareProfileSearch) estimateJacobian(ctx context.Context, x []float64) (*mat.Dense, error) {
 	var points [][]float64
 	for i := range x {
-		up, down := slices.Clone(x), slices.Clone(x)
+		up := slices.Clone(x)
+		down := slices.Clone(x)
 		up[i] += finiteDifferenceStep
 		down[i] -= finiteDifferenceStep
 		points = append(points, up, down)
@@ -358,7 +360,8 @@ func (s *hardwareProfileSearch) huberWeight(k int, simulated float64) float64 {
 // proportionally less weight.
 func (s *hardwareProfileSearch) parameterCovariance(simulated []float64, jacobian *mat.Dense) (*mat.SymDense, error) {
 	n := len(s.fittedParams)
-	used, misfit := 0.0, 0.0
+	used := 0.0
+	misfit := 0.0
 	for i := range simulated {
 		if !math.IsNaN(s.measuredLogValues[i]) {
 			used += s.targetWeights[i]

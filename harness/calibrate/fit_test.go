@@ -40,7 +40,8 @@ func containerHardware(t *testing.T) scenario.Hardware {
 func groundTruthHardware(t *testing.T) scenario.Hardware {
 	t.Helper()
 	h := containerHardware(t)
-	h.CPUPerRequest, h.CPUPerMB = 250*time.Microsecond, 25*time.Millisecond
+	h.CPUPerRequest = 250 * time.Microsecond
+	h.CPUPerMB = 25 * time.Millisecond
 	h.Wakeup = scenario.Latency{Median: 90 * time.Microsecond, P99: 900 * time.Microsecond}
 	h.RTTSameRack = scenario.Latency{Median: 60 * time.Microsecond, P99: 150 * time.Microsecond}
 	h.RTTCrossRack = h.RTTSameRack
@@ -73,7 +74,8 @@ func shortCalibrationScenario(t *testing.T) *scenario.Spec {
 func simulateMeasurement(t *testing.T, simulate SimulateFunc, spec *scenario.Spec, h scenario.Hardware) Measurement {
 	t.Helper()
 	candidate := *spec.WithHardware(&h)
-	candidate.Replications, candidate.Seed = 1, 4711
+	candidate.Replications = 1
+	candidate.Seed = 4711
 	set, err := simulate(t.Context(), &candidate, models.Options{Plane: "batch", Workers: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +112,8 @@ func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*re
 	h := spec.Clusters[0].Brokers[0].Hardware
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed})
 	sampler := func(l scenario.Latency) func(z float64) float64 {
-		median, sigma := float64(l.Median), lognormalSigma(l)
+		median := float64(l.Median)
+		sigma := lognormalSigma(l)
 		return func(z float64) float64 { return median * math.Exp(float64(sigma*z)) }
 	}
 	wakeup, rtt, client, replica := sampler(h.Wakeup), sampler(h.RTTSameRack), sampler(h.ClientDelay), sampler(h.ReplicaDelay)
@@ -224,7 +227,8 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 	t.Parallel()
 	truth := groundTruthHardware(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth)
-	one, two := mustFit(t, testOptions(t, fakeSimulate, 1), m), mustFit(t, testOptions(t, fakeSimulate, 7), m)
+	one := mustFit(t, testOptions(t, fakeSimulate, 1), m)
+	two := mustFit(t, testOptions(t, fakeSimulate, 7), m)
 	checkFitMatchesGroundTruth(t, one, truth)
 	if a, b := profileFileText(t, one), profileFileText(t, two); a != b {
 		t.Error("the profile depends on the number of workers")
@@ -291,7 +295,8 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 		return fakeSimulate(ctx, spec, o)
 	}
 	slow, fast := measureRun(logOffset), measureRun(-logOffset)
-	one, both := mustFit(t, testOptions(t, fakeSimulate, 2), slow), mustFit(t, testOptions(t, counting, 2), slow, fast)
+	one := mustFit(t, testOptions(t, fakeSimulate, 2), slow)
+	both := mustFit(t, testOptions(t, counting, 2), slow, fast)
 	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // SimulationCount excludes two simulations: the variance estimate and the final prediction.
 		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}

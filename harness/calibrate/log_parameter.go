@@ -36,7 +36,8 @@ func fittedLogScaleParameters() []logScaleParameter {
 	wakeup := func(h *scenario.Hardware) *scenario.Latency { return &h.Wakeup }
 	client := func(h *scenario.Hardware) *scenario.Latency { return &h.ClientDelay }
 	replica := func(h *scenario.Hardware) *scenario.Latency { return &h.ReplicaDelay }
-	wide, narrow := math.Log(widePriorUncertaintyFactor), math.Log(narrowPriorUncertaintyFactor)
+	wide := math.Log(widePriorUncertaintyFactor)
+	narrow := math.Log(narrowPriorUncertaintyFactor)
 	return []logScaleParameter{
 		newDurationParameter("cpu_per_request", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerRequest }),
 		newDurationParameter("cpu_per_mb", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerMB }),
@@ -59,7 +60,8 @@ func directlyMeasuredLogScaleParameters() []logScaleParameter {
 	fsync := func(h *scenario.Hardware) *scenario.Latency { return &h.Fsync }
 	every := func(h *scenario.Hardware) *scenario.Latency { return &h.GCEvery }
 	pause := func(h *scenario.Hardware) *scenario.Latency { return &h.GCPause }
-	wide, narrow := math.Log(widePriorUncertaintyFactor), math.Log(narrowPriorUncertaintyFactor)
+	wide := math.Log(widePriorUncertaintyFactor)
+	narrow := math.Log(narrowPriorUncertaintyFactor)
 	return []logScaleParameter{
 		newMedianParameter("clean_load", wide, load),
 		newLognormalSigmaParameter("clean_load_spread", narrow, load),

@@ -147,8 +147,12 @@ func Read(name string, source []byte) (*Profile, error) {
 	if err := c.validate(h); err != nil {
 		return nil, fmt.Errorf("%s: the calibration section is invalid: %w; calibrate again, or remove it", name, err)
 	}
-	p.Parameters, p.Covariance, p.MetricComparisons, p.RunToRunLogStdDev = c.Parameters, c.Covariance, c.Comparisons, c.RunToRunLogStdDev
-	p.Provenance, p.Warnings = c.Provenance, c.Warnings
+	p.Parameters = c.Parameters
+	p.Covariance = c.Covariance
+	p.MetricComparisons = c.Comparisons
+	p.RunToRunLogStdDev = c.RunToRunLogStdDev
+	p.Provenance = c.Provenance
+	p.Warnings = c.Warnings
 	return p, nil
 }
 

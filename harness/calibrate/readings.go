@@ -76,7 +76,8 @@ const minReadingsForStdDev = 3
 // sd/√n for the mean, and 1/√(2(n−1)) for the logarithm of the standard deviation.
 func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedParameter {
 	var params []EstimatedParameter
-	hadGC, hadJavaCPU := h.GCEvery.Median > 0, h.JavaClientCPU > 0
+	hadGC := h.GCEvery.Median > 0
+	hadJavaCPU := h.JavaClientCPU > 0
 	addParameter := func(name string, before, sd float64, readings int) {
 		c, _ := logScaleParameterByName(name)
 		if !hadGC && strings.HasPrefix(name, "gc_") || !hadJavaCPU && name == "java_client_cpu" {

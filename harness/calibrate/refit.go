@@ -19,7 +19,8 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 		o.ReportProgress = func(int) {}
 	}
 	p := &Profile{Hardware: old.Hardware, Provenance: old.Provenance}
-	p.Provenance.ProgramVersion, p.Provenance.Seed = o.Provenance.ProgramVersion, o.Seed
+	p.Provenance.ProgramVersion = o.Provenance.ProgramVersion
+	p.Provenance.Seed = o.Seed
 	var directParams []EstimatedParameter
 	for _, q := range old.Parameters {
 		c, _ := logScaleParameterByName(q.Name)
@@ -56,9 +57,11 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 	points := old.MetricComparisons
 	for i := range s.specs {
 		for _, f := range fitTargets(s.specs[i]) {
-			measured, deviation := math.NaN(), 1.0
+			measured := math.NaN()
+			deviation := 1.0
 			if len(points) > 0 && points[0].Metric == f.metric && points[0].Statistic == f.statistic {
-				measured, deviation = math.Log(points[0].Measured), points[0].LogStdError
+				measured = math.Log(points[0].Measured)
+				deviation = points[0].LogStdError
 				points = points[1:]
 			}
 			s.measuredLogValues = append(s.measuredLogValues, measured)

@@ -32,13 +32,15 @@ func parameterVariesBetweenRuns(name string) bool {
 // estimateRunToRunLogStdDev updates priorRunToRunLogStdDev with the variation between repeated
 // measurements of a scenario. Each measurement comes from a separate run of the cluster.
 func (s *hardwareProfileSearch) estimateRunToRunLogStdDev(simulated []float64, jacobian *mat.Dense) float64 {
-	squares, degrees := priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev, float64(priorWeightInRuns)
+	squares := priorWeightInRuns * priorRunToRunLogStdDev * priorRunToRunLogStdDev
+	degrees := float64(priorWeightInRuns)
 	offsets := s.logSlowdownByMeasurement(simulated, jacobian)
 	for first := range s.specs {
 		if s.firstIndexOfSameScenario(first) != first {
 			continue
 		}
-		sum, runs := 0.0, 0.0
+		sum := 0.0
+		runs := 0.0
 		for i := range s.specs {
 			if s.firstIndexOfSameScenario(i) == first {
 				n := float64(s.repetitionsBySpec[i])
@@ -62,7 +64,8 @@ func (s *hardwareProfileSearch) logSlowdownByMeasurement(simulated []float64, ja
 	all := make([]float64, len(s.specs))
 	k := 0
 	for i, spec := range s.specs {
-		numerator, precision := 0.0, 0.0
+		numerator := 0.0
+		precision := 0.0
 		for range fitTargets(spec) {
 			if !math.IsNaN(s.measuredLogValues[k]) && !math.IsNaN(simulated[k]) {
 				slope := s.sensitivityToCPUSpeed(jacobian, k)

@@ -59,7 +59,8 @@ func (s *clusterFixture) checkELRFeatureLevel(want int16) {
 	defer kafka.Close()
 	request := kmsg.NewPtrApiVersionsRequest()
 	request.Version = 3
-	request.ClientSoftwareName, request.ClientSoftwareVersion = "kafkasim", "1"
+	request.ClientSoftwareName = "kafkasim"
+	request.ClientSoftwareVersion = "1"
 	versions, err := request.RequestWith(s.Context(), kafka)
 	if err != nil {
 		s.Fatal(err)
@@ -110,7 +111,8 @@ func (s *clusterFixture) resourceUsageOf(n *Node) ResourceUsage {
 
 func (s *clusterFixture) checkKillAndStart() {
 	s.Helper()
-	n, peer := s.node(3), s.node(1)
+	n := s.node(3)
+	peer := s.node(1)
 	used := s.resourceUsageOf(n)
 	before := time.Now()
 	at, err := n.Kill(s.Context())
@@ -143,7 +145,8 @@ func (s *clusterFixture) checkKillAndStart() {
 		s.Errorf("a process that started again has used %+v, the one before it %+v", now, used)
 	}
 	text := s.nodeLog(n)
-	formats, starts := strings.Count(text, "Formatting"), strings.Count(text, "Kafka Server started")
+	formats := strings.Count(text, "Formatting")
+	starts := strings.Count(text, "Kafka Server started")
 	if formats != 1 || starts != 2 {
 		s.Errorf("formatted %d times in %d lives, want once in 2", formats, starts)
 	}
@@ -181,7 +184,9 @@ func (s *clusterFixture) checkPauseAndResume() {
 
 func (s *clusterFixture) checkNetworkPartitions() {
 	s.Helper()
-	one, two, three := s.node(1), s.node(2), s.node(3)
+	one := s.node(1)
+	two := s.node(2)
+	three := s.node(3)
 	before := time.Now()
 	partition, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}})
 	if err != nil {
@@ -312,7 +317,9 @@ func (s *clusterFixture) createTopic(name string) {
 	}
 	defer kafka.Close()
 	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = name, 3, 3
+	topic.Topic = name
+	topic.NumPartitions = 3
+	topic.ReplicationFactor = 3
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(s.Context(), kafka)

@@ -85,7 +85,8 @@ func TestRealFailedStartLeavesNoResources(t *testing.T) {
 	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
 		t.Errorf("left behind: %+v", left)
 	}
-	o.JavaOptions, o.ReadyTimeout = nil, time.Second
+	o.JavaOptions = nil
+	o.ReadyTimeout = time.Second
 	_, err = Start(t.Context(), parseClusterSpec(t, `{brokers: 1}`), 0, o)
 	if err == nil || !strings.Contains(err.Error(), "the cluster was not ready within 1s") {
 		t.Errorf("a cluster that takes too long: %v", err)
@@ -119,7 +120,8 @@ func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
 		t.Fatal(err)
 	}
 	dead := mustCurrentOwner(t)
-	dead.pid, dead.startTimeTicks = strconv.Itoa(child.Process.Pid), "1"
+	dead.pid = strconv.Itoa(child.Process.Pid)
+	dead.startTimeTicks = "1"
 	clusters := make([]*Cluster, 2)
 	for i, process := range []ownerProcess{mustCurrentOwner(t), dead} {
 		clusters[i] = newClusterWithNetworks(t, o, process)
@@ -149,7 +151,8 @@ func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
 // still attached.
 func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 	o := realKafkaOptions(t)
-	c, other := newClusterWithNetworks(t, o, mustCurrentOwner(t)), newClusterWithNetworks(t, o, mustCurrentOwner(t))
+	c := newClusterWithNetworks(t, o, mustCurrentOwner(t))
+	other := newClusterWithNetworks(t, o, mustCurrentOwner(t))
 	if err := other.nodes[0].startSidecar(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -110,10 +110,14 @@ func (c *Cluster) clientRequest(command []string, file string) testcontainers.Co
 	return testcontainers.ContainerRequest{
 		Image: c.options.Image.JavaClientImage, Labels: c.labels(), Entrypoint: command,
 		ConfigModifier: func(config *container.Config) {
-			config.User, config.OpenStdin, config.StdinOnce, config.AttachStdin = "0:0", true, true, true
+			config.User = "0:0"
+			config.OpenStdin = true
+			config.StdinOnce = true
+			config.AttachStdin = true
 		},
 		HostConfigModifier: func(h *container.HostConfig) {
-			h.NetworkMode, h.LogConfig = container.NetworkMode(c.networks[0].ID), container.LogConfig{Type: "none"}
+			h.NetworkMode = container.NetworkMode(c.networks[0].ID)
+			h.LogConfig = container.LogConfig{Type: "none"}
 			h.Sysctls = sysctls()
 			h.Binds = []string{filepath.Dir(file) + ":" + filepath.Dir(file)}
 		},

@@ -92,7 +92,8 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err := lay.renumberNodes(nodeid.Brokers(spec, clusterIndex), nodeid.Controllers(spec, clusterIndex)); err != nil {
 		return nil, err
 	}
-	lay.securityProtocol, lay.extraServerProperties = o.SecurityProtocol, o.ExtraServerProperties
+	lay.securityProtocol = o.SecurityProtocol
+	lay.extraServerProperties = o.ExtraServerProperties
 	lay.hasObjectStore = spec.HasTieredStorage()
 	lay.hasPacketLoss = slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkLoss })
 	if o.CountCrossZone {

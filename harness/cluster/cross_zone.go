@@ -51,7 +51,8 @@ func (c *Cluster) IsCountingCrossZone() bool { return c.options.CountCrossZone }
 // ZoneBootstrapServers returns the addresses for the producers and the consumers of each rack. The
 // clients must run in containers. The maps are empty unless the cluster counts cross-zone traffic.
 func (c *Cluster) ZoneBootstrapServers() (producers, consumers map[string][]string) {
-	producers, consumers = map[string][]string{}, map[string][]string{}
+	producers = map[string][]string{}
+	consumers = map[string][]string{}
 	for _, z := range c.layout.zoneListeners {
 		byRack := consumers
 		if z.isForProducer {

@@ -133,10 +133,12 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	if err := c.CheckDelaySupported(); err != nil {
 		t.Fatal(err)
 	}
-	one, two := c.nodes[0], c.nodes[1]
+	one := c.nodes[0]
+	two := c.nodes[1]
 	startEchoServer(t, two, interBrokerPort)
 	startEchoServer(t, one, clientPort)
-	peer, client := dialFrom(t, one, internalAddress(two)), dialFrom(t, nil, one.Address())
+	peer := dialFrom(t, one, internalAddress(two))
+	client := dialFrom(t, nil, one.Address())
 	checkRoundTripTime(t, "between nodes, before", peer, 0)
 	checkRoundTripTime(t, "from a client, before", client, 0)
 

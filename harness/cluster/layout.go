@@ -138,12 +138,14 @@ func (l *clusterLayout) serverProperties(node *nodeConfig) string {
 		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
 		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", node.hostPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
 		containerListener := fmt.Sprintf("NEAR://%v", l.containerClientAddress(node))
-		listeners, advertised = append(listeners, containerListener), append(advertised, containerListener)
+		listeners = append(listeners, containerListener)
+		advertised = append(advertised, containerListener)
 		listeners = append(listeners, fmt.Sprintf("OBSERVER://0.0.0.0:%d", observerPort))
 		advertised = append(advertised, fmt.Sprintf("OBSERVER://127.0.0.1:%d", node.observerHostPort))
 		for _, z := range l.zoneListeners {
 			listener := z.name() + "://" + l.zoneAddress(node, z)
-			listeners, advertised = append(listeners, listener), append(advertised, listener)
+			listeners = append(listeners, listener)
+			advertised = append(advertised, listener)
 		}
 	}
 	if node.isBroker && l.securityProtocol != "" {

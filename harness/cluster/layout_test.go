@@ -31,7 +31,8 @@ func newTestLayout(t *testing.T, cluster string) *clusterLayout {
 	}
 	l.clientSubnet, l.internalSubnet = netip.MustParsePrefix("10.213.1.0/24"), netip.MustParsePrefix("10.213.2.0/24")
 	for i := range l.nodes {
-		l.nodes[i].hostPort, l.nodes[i].observerHostPort = 40_001+i, 41_001+i
+		l.nodes[i].hostPort = 40_001 + i
+		l.nodes[i].observerHostPort = 41_001 + i
 	}
 	return l
 }

@@ -9,7 +9,8 @@ import (
 func TestRemoteClientsGetDistinctAddressesThatTheLinkMatches(t *testing.T) {
 	t.Parallel()
 	c := &Cluster{layout: &clusterLayout{clientSubnet: netip.MustParsePrefix("10.1.2.0/24")}}
-	link, owners := netip.PrefixFrom(c.clientAddress(firstRemoteOctet), remotePrefixLength), map[netip.Addr]string{}
+	link := netip.PrefixFrom(c.clientAddress(firstRemoteOctet), remotePrefixLength)
+	owners := map[netip.Addr]string{}
 	for i := range MaxRemoteClients {
 		address, err := c.reserveRemoteAddress(strconv.Itoa(i))
 		if err != nil || !link.Contains(address) || owners[address] != "" {

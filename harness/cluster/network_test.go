@@ -46,7 +46,10 @@ func TestDetectPortProxy(t *testing.T) {
 
 func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 	t.Parallel()
-	one, two, controller, clients := FaultEndpoint{NodeID: 1}, FaultEndpoint{NodeID: 2}, FaultEndpoint{NodeID: 101}, FaultEndpoint{AllClients: true}
+	one := FaultEndpoint{NodeID: 1}
+	two := FaultEndpoint{NodeID: 2}
+	controller := FaultEndpoint{NodeID: 101}
+	clients := FaultEndpoint{AllClients: true}
 	for _, c := range []struct {
 		name                   string
 		a, b                   []FaultEndpoint

@@ -11,11 +11,15 @@ func TestPacketDelayIsUniformWithinJitter(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	l := packetDelay{10 * time.Millisecond, 4 * time.Millisecond, 0.25}
-	shortest, longest, sum := time.Hour, time.Duration(0), time.Duration(0)
+	shortest := time.Hour
+	longest := time.Duration(0)
+	sum := time.Duration(0)
 	const draws = 10_000
 	for range draws {
 		d := l.randomDelay(random)
-		shortest, longest, sum = min(shortest, d), max(longest, d), sum+d
+		shortest = min(shortest, d)
+		longest = max(longest, d)
+		sum += d
 	}
 	// With 10,000 samples from a range of 8 ms, the extremes lie within 0.01 ms of its bounds.
 	if shortest < 6*time.Millisecond || shortest > 6010*time.Microsecond || longest > 14*time.Millisecond || longest < 13_990*time.Microsecond {
@@ -62,7 +66,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 	t.Parallel()
 	start := time.Unix(0, 0)
 	at := func(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millisecond) }
-	one, two := tcpFlowKey{1}, tcpFlowKey{2}
+	one := tcpFlowKey{1}
+	two := tcpFlowKey{2}
 	var schedule packetSchedule
 	for i, p := range []struct {
 		flow    tcpFlowKey

@@ -108,7 +108,8 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 	var host *container.HostConfig
 	request.HostConfigModifier = func(h *container.HostConfig) {
 		host = h
-		h.CapAdd, h.LogConfig = []string{"NET_ADMIN"}, readableLogConfig()
+		h.CapAdd = []string{"NET_ADMIN"}
+		h.LogConfig = readableLogConfig()
 		h.NetworkMode = container.NetworkMode(c.networks[0].ID)
 		h.Sysctls = sysctls()
 	}
@@ -204,7 +205,8 @@ func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, c.layout.spec.Version.String(), elr}, c.jvmOptions(n.config.isBroker)...)
 	request := n.baseContainerRequest(n.config.name(), c.options.Image.Name, command...)
 	request.HostConfigModifier = func(h *container.HostConfig) {
-		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.sidecar.GetContainerID()), readableLogConfig()
+		h.NetworkMode = container.NetworkMode("container:" + n.sidecar.GetContainerID())
+		h.LogConfig = readableLogConfig()
 	}
 	// The configuration is passed in environment variables. Copying files with testcontainers would
 	// start an engine process for each file, just when all nodes are starting.
@@ -228,7 +230,9 @@ func (n *Node) baseContainerRequest(name, image string, command ...string) testc
 		Name: n.cluster.resourceName(name), Image: image, Labels: n.labels(), Entrypoint: command,
 		Mounts: mounts,
 		ConfigModifier: func(c *container.Config) {
-			c.User, c.StopSignal, c.Healthcheck = "0:0", "SIGKILL", &container.HealthConfig{Test: []string{"NONE"}}
+			c.User = "0:0"
+			c.StopSignal = "SIGKILL"
+			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		},
 	}
 }

@@ -45,7 +45,8 @@ type cpuMeter struct {
 
 // recordRestart adds the last sampled CPU time of the exited process to the total.
 func (m *cpuMeter) recordRestart() {
-	m.cpuTimeBeforeRestart, m.cpuTimeSinceRestart = m.cpuTimeBeforeRestart+m.cpuTimeSinceRestart, 0
+	m.cpuTimeBeforeRestart += m.cpuTimeSinceRestart
+	m.cpuTimeSinceRestart = 0
 }
 
 // recordSample records the CPU time of the current process and stores the node's total in u.
@@ -103,9 +104,11 @@ func readInterfaceBytes(pid int, u *ResourceUsage) error {
 		}
 		switch name {
 		case clientInterface:
-			u.ClientBytesIn, u.ClientBytesOut = in, out
+			u.ClientBytesIn = in
+			u.ClientBytesOut = out
 		case internalInterface:
-			u.InternalBytesIn, u.InternalBytesOut = in, out
+			u.InternalBytesIn = in
+			u.InternalBytesOut = out
 		}
 	}
 	return nil
@@ -156,9 +159,12 @@ func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 	if err := errors.Join(podErr, kafkaErr); err != nil {
 		return ResourceUsage{}, err
 	}
-	clients, internal := pod.Networks[clientInterface], pod.Networks[internalInterface]
-	u.ClientBytesIn, u.ClientBytesOut = clients.Received, clients.Sent
-	u.InternalBytesIn, u.InternalBytesOut = internal.Received, internal.Sent
+	clients := pod.Networks[clientInterface]
+	internal := pod.Networks[internalInterface]
+	u.ClientBytesIn = clients.Received
+	u.ClientBytesOut = clients.Sent
+	u.InternalBytesIn = internal.Received
+	u.InternalBytesOut = internal.Sent
 	n.cpuUsage.recordSample(&u, time.Duration(kafka.CPU.Usage.Total))
 	return u, nil
 }

@@ -72,7 +72,9 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 		b := &f.cluster.Brokers[i]
 		r, err := resp.On(strconv.Itoa(int(b.ID)), nil)
 		if err = cmp.Or(err, r.Err); err != nil {
-			b.SettingsUnknown, unanswered, firstErr = true, append(unanswered, b.ID), cmp.Or(firstErr, err)
+			b.SettingsUnknown = true
+			unanswered = append(unanswered, b.ID)
+			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
 		b.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
@@ -219,7 +221,8 @@ func (f *clusterFetcher) fetchClassicGroups(ctx context.Context) error {
 		if !found || d.Err != nil {
 			continue // Skip the group for now. It may use KIP-848, so fetchConsumerProtocolGroups tries it again.
 		}
-		g.State, g.Assignor = d.State, d.Protocol
+		g.State = d.State
+		g.Assignor = d.Protocol
 		for _, m := range d.Members {
 			g.Members = append(g.Members, Member{ClientID: m.ClientID, IsStatic: m.InstanceID != nil})
 		}
@@ -248,7 +251,9 @@ func (f *clusterFetcher) fetchConsumerProtocolGroups(ctx context.Context) error 
 		if !found || d.Err != nil {
 			continue
 		}
-		g.UsesConsumerProtocol, g.State, g.Assignor = true, d.State, d.AssignorName
+		g.UsesConsumerProtocol = true
+		g.State = d.State
+		g.Assignor = d.AssignorName
 		for _, m := range d.Members {
 			g.Members = append(g.Members, Member{ClientID: m.ClientID, IsStatic: m.InstanceID != nil})
 			g.Topics = append(g.Topics, m.SubscribedTopics...)

@@ -127,7 +127,8 @@ type clusterFetcher struct {
 func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 	c := f.cluster
 	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "kafkasim", "1"
+	req.ClientSoftwareName = "kafkasim"
+	req.ClientSoftwareVersion = "1"
 	if _, err := f.client.SeedBrokers()[0].Request(ctx, req); err != nil {
 		return f.explainFirstRequestError(ctx, err)
 	}

@@ -139,7 +139,8 @@ func librariesOf(g *Group) (names []string, oldest kafkaconfig.LibraryVersion) {
 		{kafkaconfig.AIOKafka, `^aiokafka(?:-(\d+\.\d+\.\d+))?`},
 		{kafkaconfig.FranzGo, `^kgo$`},
 	} {
-		pattern, isUsed := regexp.MustCompile(known.pattern), false
+		pattern := regexp.MustCompile(known.pattern)
+		isUsed := false
 		for _, m := range g.Members {
 			parts := pattern.FindStringSubmatch(m.ClientID)
 			isUsed = isUsed || parts != nil
@@ -180,7 +181,8 @@ func describeLag(g *Group) string {
 	if len(g.PartitionLags) == 0 {
 		return ""
 	}
-	total, largest := int64(0), g.PartitionLags[0]
+	total := int64(0)
+	largest := g.PartitionLags[0]
 	for _, l := range g.PartitionLags {
 		total += l.LagRecords
 		if l.LagRecords > largest.LagRecords {

@@ -35,7 +35,8 @@ func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, label
 	if err != nil {
 		return err
 	}
-	c.MetricHistory, c.MetricHistoryWarnings = history, history.Warnings
+	c.MetricHistory = history
+	c.MetricHistoryWarnings = history.Warnings
 	for _, text := range history.MissingMetricDescriptions {
 		c.FetchProblems = append(c.FetchProblems, FetchProblem{Text: text})
 	}
@@ -45,10 +46,12 @@ func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, label
 // HistoryCSV returns the cluster's metric history as CSV. The scenario takes its rates from this
 // table, and simulation results can be compared with it.
 func (c *Cluster) HistoryCSV() []byte {
-	header, columns := []string{"time"}, [][]float64(nil)
+	header := []string{"time"}
+	var columns [][]float64
 	add := func(metric, label string, series map[string][]float64) {
 		for _, name := range slices.Sorted(maps.Keys(series)) {
-			header, columns = append(header, fmt.Sprintf("%s{%s=%q}", metric, label, name)), append(columns, series[name])
+			header = append(header, fmt.Sprintf("%s{%s=%q}", metric, label, name))
+			columns = append(columns, series[name])
 		}
 	}
 	add("records/s in", "topic", c.MetricHistory.RecordRateByTopic)

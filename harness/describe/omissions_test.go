@@ -69,7 +69,9 @@ func checkGoldenOmissions(t *testing.T, c *Cluster, count int) string {
 func TestFetchImportsShareGroups(t *testing.T) {
 	address, client := startFakeCluster(t)
 	join := kmsg.NewPtrShareGroupHeartbeatRequest()
-	join.GroupID, join.MemberID, join.SubscribedTopicNames = "jobs", "member-1", []string{"events"}
+	join.GroupID = "jobs"
+	join.MemberID = "member-1"
+	join.SubscribedTopicNames = []string{"events"}
 	if resp, err := join.RequestWith(t.Context(), client); err != nil || resp.ErrorCode != 0 {
 		t.Fatalf("cannot join the share group: %v, %+v", err, resp)
 	}
@@ -104,7 +106,8 @@ func TestFetchReportsOtherGroupTypes(t *testing.T) {
 
 func TestFetchReportsClientQuotas(t *testing.T) {
 	address, client := startFakeCluster(t)
-	produce, consume := kadm.AlterClientQuotaOp{Key: "producer_byte_rate", Value: 1 << 30}, kadm.AlterClientQuotaOp{Key: "consumer_byte_rate", Value: 2048}
+	produce := kadm.AlterClientQuotaOp{Key: "producer_byte_rate", Value: 1 << 30}
+	consume := kadm.AlterClientQuotaOp{Key: "consumer_byte_rate", Value: 2048}
 	if _, err := kadm.NewClient(client).AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{
 		{Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("etl")}}, Ops: []kadm.AlterClientQuotaOp{consume}},
 		{Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("web")}, {Type: "user", Name: new("shop")}}, Ops: []kadm.AlterClientQuotaOp{produce, consume}},
@@ -211,7 +214,8 @@ func TestOmissionsKeepUserTextInsideComments(t *testing.T) {
 	c := typicalCluster()
 	c.OtherGroups = []OtherGroup{{Name: name, ProtocolType: name}}
 	c.Quotas = []ClientQuota{{Entity: []QuotaEntityPart{{Type: name, Name: name}, {Type: name, IsDefault: true}}, Values: []QuotaValue{{Key: name}}}}
-	c.Groups[0].Name, c.Groups[0].Members[0].ClientID = name, "sarama"+name
+	c.Groups[0].Name = name
+	c.Groups[0].Members[0].ClientID = "sarama" + name
 	sentences := c.Omissions()
 	if len(sentences) != 2 || strings.ContainsAny(strings.Join(sentences, ""), "\n\r\u0085\u2028\x00") {
 		t.Errorf("want two sentences without control characters, got %q", sentences)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -233,7 +233,8 @@ func (w *scenarioWriter) sanitizeName(kind, name string) string {
 }
 
 func (w *scenarioWriter) writeExampleFaults() {
-	target, period := failure.RandomBroker, failure.Period{At: "20 s", Duration: "20 s"}
+	target := failure.RandomBroker
+	period := failure.Period{At: "20 s", Duration: "20 s"}
 	if topics := w.userTopics(); len(topics) > 0 {
 		target = failure.Leader(topics[0].Name)
 	}

@@ -94,8 +94,11 @@ func unusualCluster() *Cluster {
 func clusterWithMetricHistory() *Cluster {
 	c := typicalCluster()
 	c.Topics = append(c.Topics, roundRobinTopic("idle", 3, 3, 1, 2, 3))
-	c.MetricHistoryCSVPath, c.MetricHistory = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
-	rates, none, lag := make([]float64, c.MetricHistory.Len()), make([]float64, c.MetricHistory.Len()), make([]float64, 5*c.MetricHistory.Len())
+	c.MetricHistoryCSVPath = "mine.measured.csv"
+	c.MetricHistory = &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
+	rates := make([]float64, c.MetricHistory.Len())
+	none := make([]float64, c.MetricHistory.Len())
+	lag := make([]float64, 5*c.MetricHistory.Len())
 	for i := range rates {
 		rates[i] = 600
 	}
@@ -184,7 +187,8 @@ func TestTwoBrokerScenarioKeepsOffsetsTopicReplicationFactor(t *testing.T) {
 	cluster := typicalCluster()
 	offsets := roundRobinTopic("__consumer_offsets", 50, 2, 1, 2)
 	offsets.Internal = true
-	cluster.Brokers, cluster.Topics = cluster.Brokers[:2], []Topic{roundRobinTopic("events", 3, 2, 1, 2), offsets}
+	cluster.Brokers = cluster.Brokers[:2]
+	cluster.Topics = []Topic{roundRobinTopic("events", 3, 2, 1, 2), offsets}
 	text, err := cluster.ScenarioYAML()
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,8 @@ func (f *clusterFetcher) fetchShareGroups(ctx context.Context) error {
 			g.Members = append(g.Members, Member{ClientID: m.ClientID})
 		}
 		alone := *f.cluster
-		alone.Groups, alone.OtherGroups = []Group{g}, nil
+		alone.Groups = []Group{g}
+		alone.OtherGroups = nil
 		if _, err := alone.ScenarioYAML(); err != nil {
 			return false
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -54,7 +54,8 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 		}
 		if len(text)+len(row) > width {
 			w.Linef("%s,", text)
-			text, row = "      ", strings.TrimPrefix(row, ", ")
+			text = "      "
+			row = strings.TrimPrefix(row, ", ")
 		}
 		text += row
 	}

@@ -202,7 +202,8 @@ func TestRealYourCluster(t *testing.T) {
 	e, found := imagetest.RequireEngineAndImage(t)
 	s := startSecuredCluster(t, cluster.Options{ContainerEngine: e, Image: found})
 	s.checkLogins()
-	path, config := filepath.Join(t.TempDir(), "mine.yaml"), logintest.WriteTempFile(t, "client.properties", s.adminProperties())
+	path := filepath.Join(t.TempDir(), "mine.yaml")
+	config := logintest.WriteTempFile(t, "client.properties", s.adminProperties())
 	s.runWithClientTraffic(func() {
 		began := time.Now()
 		s.runKafkasim("init", "--from-cluster", s.securedAddress(), "--command-config", config, "--look", "3s", path)
@@ -268,7 +269,11 @@ func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.O
 // fell outside their predicted intervals.
 func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *result.Set, o measure.Options) (mismatches string) {
 	s.Helper()
-	o.Cluster, o.Repetitions, o.ClientCommand, o.Version, o.Log = s.kafka, 1, []string{s.binaryPath, "client-process"}, "test", s.Output()
+	o.Cluster = s.kafka
+	o.Repetitions = 1
+	o.ClientCommand = []string{s.binaryPath, "client-process"}
+	o.Version = "test"
+	o.Log = s.Output()
 	o.Grid = result.Grid{Step: time.Second, Count: 60}
 	measured, err := measure.Measure(s.Context(), spec, o)
 	if err != nil {

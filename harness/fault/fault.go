@@ -332,7 +332,10 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 
 // recordFaultInjected records and logs that fault i took effect.
 func (e *Executor) recordFaultInjected(i int, at time.Time, brokers []int) {
-	e.updateOutcome(i, func(a *InjectionOutcome) { a.InjectedAt, a.AffectedBrokerIDs = at, brokers })
+	e.updateOutcome(i, func(a *InjectionOutcome) {
+		a.InjectedAt = at
+		a.AffectedBrokerIDs = brokers
+	})
 	what := e.spec.DescribeFault(&e.spec.Faults[i])
 	if len(brokers) > 0 {
 		what += fmt.Sprintf(" (ids %v)", brokers)

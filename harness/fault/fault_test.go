@@ -153,7 +153,8 @@ func (p *fakeProcess) Leave() (time.Time, error) {
 }
 
 func (p *fakeProcess) Start() (time.Time, error) {
-	p.dead, p.startedAt = false, time.Now()
+	p.dead = false
+	p.startedAt = time.Now()
 	return p.testbed.recordAction("start client %s", p)
 }
 

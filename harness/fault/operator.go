@@ -150,7 +150,8 @@ func (e *Executor) minISR(p Partition, now time.Duration) int {
 	case p.TopicIndex >= len(e.spec.Topics):
 		return cluster.OffsetsMinInsyncReplicas // Other internal topics use the broker-level min.insync.replicas.
 	}
-	minISR, since := e.spec.Topics[p.TopicIndex].Config.MinInsyncReplicas, time.Duration(0)
+	minISR := e.spec.Topics[p.TopicIndex].Config.MinInsyncReplicas
+	since := time.Duration(0)
 	for i := range e.spec.Faults {
 		f := &e.spec.Faults[i]
 		if f.Kind != scenario.ConfigChange || f.Topic != p.TopicIndex || f.At < since || f.At > now {
@@ -159,7 +160,8 @@ func (e *Executor) minISR(p Partition, now time.Duration) int {
 		for _, c := range f.Change {
 			var config scenario.TopicConfig
 			if c.Name == "min.insync.replicas" && kafkaconfig.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
-				minISR, since = config.MinInsyncReplicas, f.At
+				minISR = config.MinInsyncReplicas
+				since = f.At
 			}
 		}
 	}

@@ -114,9 +114,11 @@ func (e *Executor) injectReassignment(ctx context.Context, i int, f *scenario.Fa
 	if !settled {
 		return nil
 	}
-	assignments, topics := make([][]int, len(all)), make([]int, len(all))
+	assignments := make([][]int, len(all))
+	topics := make([]int, len(all))
 	for p := range all {
-		assignments[p], topics[p] = all[p].Replicas, all[p].TopicIndex
+		assignments[p] = all[p].Replicas
+		topics[p] = all[p].TopicIndex
 	}
 	var from, to, added []Partition
 	for p, replicas := range scenario.PlanReassignment(e.spec, f, assignments, topics) {

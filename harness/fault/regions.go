@@ -77,7 +77,8 @@ func (e *Executor) injectLinkCut(ctx context.Context, i int) (healFunc, error) {
 func (e *Executor) injectRegionLoss(ctx context.Context, i int, f *scenario.Fault) error {
 	region := f.Target.Cluster
 	brokers := nodeid.Brokers(e.spec, region)
-	at, err := time.Now(), e.killClientsIn(region)
+	at := time.Now()
+	err := e.killClientsIn(region)
 	for _, n := range append(nodeid.Controllers(e.spec, region), brokers...) {
 		if e.nodeStateOf(n) == nodeRunning {
 			_, pauseErr := e.applyNodeFault(ctx, scenario.BrokerPause, n)

@@ -48,7 +48,8 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 // applyToNodes runs an action for all nodes at once, and returns the sorted times at which it took effect. One
 // after another, each node would wait for the container engine to wipe or start the previous ones.
 func applyToNodes(nodes []int, action func(node int) (time.Time, error)) ([]time.Time, error) {
-	times, errs := make([]time.Time, len(nodes)), make([]error, len(nodes))
+	times := make([]time.Time, len(nodes))
+	errs := make([]error, len(nodes))
 	var running bug.WaitGroup
 	for i, n := range nodes {
 		running.Go(func() { times[i], errs[i] = action(n) })

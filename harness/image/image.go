@@ -46,7 +46,8 @@ type Image struct {
 // The official image lacks the network fault tools and the Java clients. For such an image, Resolve
 // uses a local kafkasim/kafka image, if there is one, for the sidecar and the Java clients.
 func Resolve(ctx context.Context, docker client.APIClient, name, version string) (Image, error) {
-	kafkasimImage, official := "kafkasim/kafka:"+version, "apache/kafka:"+version
+	kafkasimImage := "kafkasim/kafka:" + version
+	official := "apache/kafka:" + version
 	kafkasimInfo, inspectErr := docker.ImageInspect(ctx, kafkasimImage)
 	if inspectErr != nil && !errdefs.IsNotFound(inspectErr) {
 		return Image{}, engine.ExplainError(inspectErr)
@@ -70,11 +71,14 @@ func Resolve(ctx context.Context, docker client.APIClient, name, version string)
 	if inspectErr == nil {
 		other := imageFromInspect(kafkasimImage, &kafkasimInfo)
 		if !found.HasNetworkTools {
-			found.SidecarImage, found.HasNetworkTools = kafkasimImage, other.HasNetworkTools
+			found.SidecarImage = kafkasimImage
+			found.HasNetworkTools = other.HasNetworkTools
 		}
 		if found.JavaClientImage == "" {
-			found.JavaClientImage, found.HasStreams = other.JavaClientImage, other.HasStreams
-			found.HasShareConsumer, found.Programs = other.HasShareConsumer, other.Programs
+			found.JavaClientImage = other.JavaClientImage
+			found.HasStreams = other.HasStreams
+			found.HasShareConsumer = other.HasShareConsumer
+			found.Programs = other.Programs
 			found.HasMirrorMaker = other.HasMirrorMaker
 		}
 	}
@@ -88,8 +92,10 @@ func imageFromInspect(name string, info *client.ImageInspectResult) Image {
 		found.HasNetworkTools = info.Config.Labels[buildRecipeLabel] != ""
 		found.HasObjectStore = info.Config.Labels[tieredLabel] != ""
 		if info.Config.Labels[javaClientsLabel] != "" {
-			found.JavaClientImage, found.HasStreams = name, info.Config.Labels[streamsLabel] != ""
-			found.HasShareConsumer, found.Programs = info.Config.Labels[shareLabel] != "", programsFromLabels(info.Config.Labels)
+			found.JavaClientImage = name
+			found.HasStreams = info.Config.Labels[streamsLabel] != ""
+			found.HasShareConsumer = info.Config.Labels[shareLabel] != ""
+			found.Programs = programsFromLabels(info.Config.Labels)
 			found.HasMirrorMaker = info.Config.Labels[mirrorLabel] != ""
 		}
 		if version := info.Config.Labels[kafkaVersionLabel]; version != "" {

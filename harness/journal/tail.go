@@ -45,7 +45,8 @@ func (t *TailReader) ReadNewEntries() ([]Entry, error) {
 		if !whole {
 			return nil, nil
 		}
-		t.undecodedBytes, t.headerSkipped = after, true
+		t.undecodedBytes = after
+		t.headerSkipped = true
 	}
 	entries := make([]Entry, 0, len(t.undecodedBytes)/entrySize)
 	for len(t.undecodedBytes) >= entrySize {

@@ -77,8 +77,10 @@ func Analyze(o *RunObservations) (result.Replication, error) {
 // analyze computes the metrics, time series and warnings of the run from its journals, final logs
 // and metadata history.
 func (a *runAnalyzer) analyze() (result.Replication, error) {
-	a.runEnd, a.loadEnd = a.toScenarioTime(a.runObservations.RunEndTime), min(a.toScenarioTime(a.runObservations.LoadEnd), a.toScenarioTime(a.runObservations.RunEndTime))
-	a.warmupEnd, a.drainedAt = a.spec.Warmup, a.runEnd
+	a.runEnd = a.toScenarioTime(a.runObservations.RunEndTime)
+	a.loadEnd = min(a.toScenarioTime(a.runObservations.LoadEnd), a.toScenarioTime(a.runObservations.RunEndTime))
+	a.warmupEnd = a.spec.Warmup
+	a.drainedAt = a.runEnd
 	if a.runEnd <= 0 {
 		return result.Replication{}, errors.New("the run ended before the load began")
 	}
@@ -166,14 +168,16 @@ func (a *runAnalyzer) findKillTime(last scenarioTime, kills func(*scenario.Fault
 	// Accept a fault that precedes the last journal entry by up to slack, because an entry that was
 	// being written when the fault was recorded can have a slightly later timestamp.
 	const slack = 100 * time.Millisecond
-	first, found := scenarioTime(0), false
+	first := scenarioTime(0)
+	found := false
 	for i := range a.runObservations.Faults {
 		f := &a.runObservations.Faults[i]
 		if f.At.IsZero() || !kills(&a.spec.Faults[f.FaultIndex]) {
 			continue
 		}
 		if at := a.toScenarioTime(f.At); at >= last-slack && (!found || at < first) {
-			first, found = at, true
+			first = at
+			found = true
 		}
 	}
 	return first, found

@@ -79,7 +79,8 @@ func TestLeaderCrashCausesFailover(t *testing.T) {
 			}
 			// A crashed broker counts as leading no partitions, although it stays registered as
 			// leader until 5 s.
-			broker1, broker2 := got.seriesValues("leaders{broker=1}"), got.seriesValues("leaders{broker=2}")
+			broker1 := got.seriesValues("leaders{broker=1}")
+			broker2 := got.seriesValues("leaders{broker=2}")
 			if broker1[1] != 1 || broker1[2] != 0 || broker1[12] != 0 || broker2[2] != 1 || broker2[11] != 2 {
 				t.Errorf("broker 1 leads %v, broker 2 %v", broker1, broker2)
 			}
@@ -207,7 +208,8 @@ func TestConsumerLagMetrics(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
 	s.observations.Watermarks = nil
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	ids := make([]journal.RecordID, 0, 8)
 	for i := range 8 {
 		id := p.send(time.Second + millis(10*i))
@@ -238,7 +240,9 @@ func TestConsumerLagMetrics(t *testing.T) {
 	got.checkRecordCounts(map[string]float64{"generated": 8, "acked": 8, "delivered": 8})
 	// The lag is 8 records from the first watermark sample after 1.1 s until 3.006 s, and then 2
 	// records until 8.002 s.
-	lag, age, committed := got.metricByName("lag.records{group=g}").Distribution, got.metricByName("lag.time").Distribution, got.metricByName("lag.committed").Distribution
+	lag := got.metricByName("lag.records{group=g}").Distribution
+	age := got.metricByName("lag.time").Distribution
+	committed := got.metricByName("lag.committed").Distribution
 	if sum := lag.Sum() / float64(millis(50)); sum != 8*38+2*100 {
 		t.Errorf("the lag sums up to %v samples of a record, want %d", sum, 8*38+2*100)
 	}
@@ -278,7 +282,8 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 	for next, want := range map[int64]int64{3: 3, 2: 0} {
 		s := newBasicRun(t, "1", "[]")
 		s.observations.Watermarks = nil
-		p, m := s.addProducer(0), s.addConsumer(1, 0)
+		p := s.addProducer(0)
+		m := s.addConsumer(1, 0)
 		var ids []journal.RecordID
 		for i := range 3 {
 			id := p.send(time.Second + millis(i))
@@ -313,7 +318,8 @@ func TestTimeLagIncludesRecordsThatAreLaterTruncated(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
 	s.observations.Watermarks = nil
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	lost := p.send(time.Second)
 	p.ackSend(time.Second+millis(2), lost, 0, 0)
 	kept := p.send(4 * time.Second)
@@ -347,7 +353,8 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
 	s.observations.Watermarks = nil
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	var ids []journal.RecordID
 	for i := range 800 { // Send a record every 10 ms. Each is visible after 2 ms and processed after 8 ms.
 		at := time.Second + millis(10*i)
@@ -371,7 +378,9 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	// A record is visible but unprocessed for 6 ms out of every 10 ms, so the mean lag is 0.6
 	// records during the load, which lasts 8 of the 11 s. Sampling every 39 ms gives 205 samples.
 	// The tolerance is 3 standard errors.
-	got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11
+	got := lag.Mean()
+	want := 0.6 * 8 / 11
+	tolerance := 3 * 0.49 / math.Sqrt(205) * 8 / 11
 	if !(math.Abs(got-want) <= tolerance) {
 		t.Errorf("the mean lag is %.3f records, want %.3f ± %.3f", got, want, tolerance)
 	}

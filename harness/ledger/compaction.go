@@ -10,7 +10,8 @@ type partitionKey struct {
 // as compacted. Such a record was acknowledged at an offset that is now empty, and the log has a later
 // record with the same key. Any other missing record remains a loss.
 func (a *runAnalyzer) restoreCompactedRecords() {
-	keys, lastOffsets := a.runObservations.CompactedKeys, map[partitionKey]int64{}
+	keys := a.runObservations.CompactedKeys
+	lastOffsets := map[partitionKey]int64{}
 	a.forEachPartition(func(at Partition, _ *partitionLedger) {
 		if !a.spec.Topics[at.Topic].Config.IsCompacted() {
 			return
@@ -39,7 +40,8 @@ func (a *runAnalyzer) restoreCompactedRecords() {
 func (l *finalLog) restore(r *trackedRecord) {
 	other := l.recordAt(r.offset)
 	if r.offset >= l.startOffset && (other == nil || other.isCompacted && other.completedAt < r.completedAt) {
-		l.records[r.offset-l.startOffset], r.isCompacted = r, true
+		l.records[r.offset-l.startOffset] = r
+		r.isCompacted = true
 	}
 }
 

@@ -53,7 +53,8 @@ func (a *runAnalyzer) checkLoadGeneratorDelay(clientName string, delays *stats.S
 	if delays.Count() == 0 {
 		return
 	}
-	p99, maxDelay := time.Duration(delays.Quantile(0.99)), time.Duration(delays.Max())
+	p99 := time.Duration(delays.Quantile(0.99))
+	maxDelay := time.Duration(delays.Max())
 	if p99 > maxLoadGeneratorDelayP99 || maxDelay > maxLoadGeneratorDelay {
 		a.addDisturbance("the load generator of %s fell behind schedule by up to %s (99th percentile %s), for reasons unrelated to Kafka",
 			clientName, maxDelay.Round(time.Millisecond), p99.Round(100*time.Microsecond))
@@ -117,9 +118,11 @@ func (g *groupLedger) fullyAssignedAt() (last scenarioTime) {
 // checkClockSamples reports a disturbance if the wall clock jumped, the machine stalled or
 // unrelated processes used too much CPU during the run.
 func (a *runAnalyzer) checkClockSamples() {
-	jump, gap := time.Duration(0), time.Duration(0)
+	jump := time.Duration(0)
+	gap := time.Duration(0)
 	for i := 1; i < len(a.runObservations.ClockSamples); i++ {
-		x, y := &a.runObservations.ClockSamples[i-1], &a.runObservations.ClockSamples[i]
+		x := &a.runObservations.ClockSamples[i-1]
+		y := &a.runObservations.ClockSamples[i]
 		if at := a.toScenarioTime(y.WallTime); at < 0 || a.toScenarioTime(x.WallTime) > a.runEnd {
 			continue
 		}
@@ -130,7 +133,8 @@ func (a *runAnalyzer) checkClockSamples() {
 		gap = max(gap, y.MonotonicTime-x.MonotonicTime)
 	}
 	if n := len(a.runObservations.ClockSamples); n > 1 {
-		first, last := &a.runObservations.ClockSamples[0], &a.runObservations.ClockSamples[n-1]
+		first := &a.runObservations.ClockSamples[0]
+		last := &a.runObservations.ClockSamples[n-1]
 		externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime)
 		if externalCores > maxCoresUsedByOtherProcesses {
 			a.addDisturbance("other processes used %.2f cores", externalCores)
@@ -151,10 +155,14 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 		a.addDisturbance("high watermarks were not sampled, so lag is unknown")
 		return
 	}
-	worst, worstPartition, gapStart := time.Duration(0), Partition{}, scenarioTime(0)
+	worst := time.Duration(0)
+	worstPartition := Partition{}
+	gapStart := scenarioTime(0)
 	a.forEachPartition(func(at Partition, p *partitionLedger) {
 		if gap, from := p.longestWatermarkGap(a.runEnd); gap > worst {
-			worst, worstPartition, gapStart = gap, at, from
+			worst = gap
+			worstPartition = at
+			gapStart = from
 		}
 	})
 	if worst > maxWatermarkSampleGap {
@@ -179,12 +187,15 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 		if i+1 < len(p.stateIntervals) {
 			until = p.stateIntervals[i+1].startTime
 		}
-		last, hasSample := s.startTime, i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
+		last := s.startTime
+		hasSample := i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
 		addSample := func(at scenarioTime) {
 			if hasSample && at-last > longest {
-				longest, from = at-last, last
+				longest = at - last
+				from = last
 			}
-			last, hasSample = at, true
+			last = at
+			hasSample = true
 		}
 		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int { return compareTimes(m.at, at) })
 		for _, m := range p.watermarks[k:] {

@@ -31,8 +31,10 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 		},
 		"consumer exit": func(s *syntheticRun) { s.addConsumer(1, 0) },
 		"late assignment": func(s *syntheticRun) {
-			p, m := s.addProducer(0), s.addConsumer(1)
-			skipped, read := p.send(millis(100)), p.send(millis(300))
+			p := s.addProducer(0)
+			m := s.addConsumer(1)
+			skipped := p.send(millis(100))
+			read := p.send(millis(300))
 			p.ackSend(millis(105), skipped, 0, 0)
 			p.ackSend(millis(305), read, 0, 1)
 			m.addEntry(millis(200), journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 1})
@@ -138,7 +140,8 @@ func TestBrokerUsageMetrics(t *testing.T) {
 		"broker.utilization.peak":      0.1, "broker.utilization.peak{broker=2}": 0.1,
 	})
 	// The time series has no value at the first point or while the broker is down.
-	broker1, broker2 := got.seriesValues("network.in{broker=1}"), got.seriesValues("network.in{broker=2}")
+	broker1 := got.seriesValues("network.in{broker=1}")
+	broker2 := got.seriesValues("network.in{broker=2}")
 	for at := range 23 {
 		wantNaN := at == 0 || at > 6 && at <= 18
 		if !math.IsNaN(broker1[at]) != (at > 0) || at > 0 && broker1[at] != 1500 || math.IsNaN(broker2[at]) != wantNaN {

@@ -110,7 +110,8 @@ func (a *runAnalyzer) wasSkippedByFailover(r *trackedRecord, group int) bool {
 		return false
 	}
 	for k, t := range b.failover.Topics {
-		copies, primary := a.lineage.copies[recordAt{r, t}], b.failover.primaryTopics[k]
+		copies := a.lineage.copies[recordAt{r, t}]
+		primary := b.failover.primaryTopics[k]
 		if len(copies) == 0 && !a.isDestroyed(primary) && len(a.lineage.copies[recordAt{r, primary}]) > 0 {
 			return true
 		}

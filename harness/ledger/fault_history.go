@@ -169,7 +169,8 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 	stoppedAt := map[int]scenarioTime{}
 	for i := range a.runObservations.MetadataHistory.Changes {
 		c := &a.runObservations.MetadataHistory.Changes[i]
-		at, node := a.toScenarioTime(c.At), int(c.NodeID)
+		at := a.toScenarioTime(c.At)
+		node := int(c.NodeID)
 		if at < a.toScenarioTime(f.At) || at > a.runEnd || !slices.Contains(f.BrokerIDs, node) {
 			continue
 		}

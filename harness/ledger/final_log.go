@@ -102,7 +102,8 @@ func (a *runAnalyzer) addProduceWait(r *trackedRecord) {
 
 func (a *runAnalyzer) indexFinalLog(at Partition) error {
 	log := &a.partitionLedgerOf(at).log
-	log.startOffset, log.txnMarkerOffsets = a.runObservations.LogStartOffsets[at], a.runObservations.TransactionMarkerOffsets[at]
+	log.startOffset = a.runObservations.LogStartOffsets[at]
+	log.txnMarkerOffsets = a.runObservations.TransactionMarkerOffsets[at]
 	for _, l := range a.runObservations.FinalLogsByPartition[at] {
 		r := a.recordAtPosition(l.ID, logPosition{at, l.Offset})
 		if r == nil || !r.sent {
@@ -165,7 +166,8 @@ func longestProduceStall(changes []pendingRecordEvent, warmupEnd, end scenarioTi
 		}
 		return compareTimes(x.at, y.at)
 	})
-	from, pending := scenarioTime(0), 0
+	from := scenarioTime(0)
+	pending := 0
 	closeGap := func(at scenarioTime) {
 		longest = max(longest, at-max(from, warmupEnd))
 		from = at
@@ -209,7 +211,8 @@ func (a *runAnalyzer) classifyRecords() error {
 
 // classifyLoggedRecords counts the final outcome of each record in a partition's final log.
 func (a *runAnalyzer) classifyLoggedRecords(at Partition) {
-	log, mask := &a.partitionLedgerOf(at).log, a.topicLedgers[at.Topic].consumerGroupMask
+	log := &a.partitionLedgerOf(at).log
+	mask := a.topicLedgers[at.Topic].consumerGroupMask
 	for i, r := range log.records {
 		if r == nil || int(r.producerIndex) >= len(a.producerLedgers) {
 			continue
@@ -262,7 +265,8 @@ func (a *runAnalyzer) classifyMissingRecord(p int, r *trackedRecord) {
 		return
 	}
 	s := &a.producerLedgers[p].recordCounts
-	mask, deletedByRetention := a.topicLedgers[r.topicIndex].consumerGroupMask, a.isDeletedByRetention(r)
+	mask := a.topicLedgers[r.topicIndex].consumerGroupMask
+	deletedByRetention := a.isDeletedByRetention(r)
 	if a.isConfirmed(r) && r.offset >= 0 && !deletedByRetention && !a.isInAbortedTransaction(p, r) {
 		s.Truncated++
 	}

@@ -89,7 +89,8 @@ func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int
 		Partition: int32(partition), PartitionRegistration: r,
 	}
 	if before, known := h.PartitionAt(c.At, c.Topic, c.Partition); known {
-		c.Kind, c.PreviousRegistration = metadatalog.PartitionChanged, before
+		c.Kind = metadatalog.PartitionChanged
+		c.PreviousRegistration = before
 	}
 	h.Changes = append(h.Changes, c)
 }

@@ -55,7 +55,8 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 				producerIndex: uint16(len(a.spec.Producers) + group), sent: true, sentBeforeEnd: at <= a.runEnd,
 			}}
 			a.forwardedIndexByID[e.RecordID] = len(a.forwardedRecords)
-			a.forwardedRecords, sends = append(a.forwardedRecords, c), append(sends, &c.trackedRecord)
+			a.forwardedRecords = append(a.forwardedRecords, c)
+			sends = append(sends, &c.trackedRecord)
 		case journal.RecordAcked, journal.RecordFailed:
 			if c, known := a.forwardedIndexByID[e.RecordID]; known && at <= a.runEnd {
 				a.completeCopy(&a.forwardedRecords[c].trackedRecord, a.forwardedRecords[c].sourceRecord, group, e)
@@ -68,9 +69,12 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 
 // completeCopy applies an acknowledgement or a failure to the send with which a group forwarded source.
 func (a *runAnalyzer) completeCopy(send, source *trackedRecord, group int, e *journal.Entry) {
-	send.partition, send.completedAt, send.status = e.Partition, a.unixToScenarioTime(e.AtUnixNanos), sendFailed
+	send.partition = e.Partition
+	send.completedAt = a.unixToScenarioTime(e.AtUnixNanos)
+	send.status = sendFailed
 	if e.Kind == journal.RecordAcked {
-		send.status, send.offset = sendAcked, e.Offset
+		send.status = sendAcked
+		send.offset = e.Offset
 		a.lineage.addAck(source, group, send.completedAt)
 	}
 }
@@ -81,7 +85,8 @@ func (a *runAnalyzer) endForwarderSends(file *journal.File, sends []*trackedReco
 	at, wasKilled := a.memberKillTime(file.Header.SpecIndex, file.Header.MemberNumber, file)
 	for _, send := range sends {
 		if wasKilled && send.status == sendPending {
-			send.status, send.completedAt = sendLostInCrash, min(max(at, send.enqueuedAt), a.runEnd)
+			send.status = sendLostInCrash
+			send.completedAt = min(max(at, send.enqueuedAt), a.runEnd)
 		}
 	}
 }

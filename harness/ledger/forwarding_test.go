@@ -63,7 +63,8 @@ func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 			p.ackSend(millis(205), b, 0, 1)
 			p.shutDown()
 
-			crashed, successor := s.addConsumer(1, 0), s.addConsumer(2)
+			crashed := s.addConsumer(1, 0)
+			successor := s.addConsumer(2)
 			crashed.consume(millis(110), 0, 0, 1, a)
 			first := crashed.forwardRecord(millis(112), 0, 0, 0)
 			crashed.commitOffset(millis(200), 1) // This commit writes a transaction marker at offset 1 of the output topic.
@@ -175,7 +176,8 @@ func TestFinalGroupIsJudgedByItsOwnCopies(t *testing.T) {
 			t.Parallel()
 			s, _ := newTwoForwardersRun(t, strings.Replace(twoForwardersScenario, "DELIVERY", c.deliveryOfA, 1), c.writers...)
 			got := s.analyze()
-			c.outcome["generated"], c.outcome["acked"] = 1, 1
+			c.outcome["generated"] = 1
+			c.outcome["acked"] = 1
 			got.checkRecordCounts(c.outcome)
 			want := []result.PathCounts{{Steps: make([]result.StepCounts, 4)}, {Steps: make([]result.StepCounts, 4)}}
 			want[0].Steps[2].Lost = c.outcome["lost.skipped"]

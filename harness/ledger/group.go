@@ -262,7 +262,8 @@ func (a *runAnalyzer) memberKillTime(group, member int, file *journal.File) (sce
 // memberCrashTime returns the time of death of a consumer process that did not shut down cleanly.
 // It adds a disturbance warning if no injected fault explains the crash.
 func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) scenarioTime {
-	last, g := a.lastEntryTime(file), &a.spec.Groups[group]
+	last := a.lastEntryTime(file)
+	g := &a.spec.Groups[group]
 	at, expected := a.memberKillTime(group, member, file)
 	if !expected && a.spec.IsMirror(g) { // Workers are killed after the run. The harness reports those that exit earlier.
 		return a.runEnd
@@ -283,7 +284,8 @@ func (a *runAnalyzer) readConsumerPauses(b *groupLedger) {
 		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.groupIndex {
 			continue
 		}
-		at, first := a.toScenarioTime(f.At), 0
+		at := a.toScenarioTime(f.At)
+		first := 0
 		for m := 1; m <= a.spec.Groups[b.groupIndex].MaxMembers(); m++ {
 			incarnations := len(a.journalsOf(journal.RoleConsumer, b.groupIndex, m))
 			for memberIndex := first; memberIndex < first+incarnations; memberIndex++ {

@@ -47,7 +47,8 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 	s.observeStandby(e)
 	switch e.entry.Kind { //nolint:exhaustive // other entries do not change a partition's consumption state
 	case journal.PartitionAssigned:
-		s.ownerMemberIndex, s.needsPosition = e.memberIndex, true
+		s.ownerMemberIndex = e.memberIndex
+		s.needsPosition = true
 		s.position = max(s.committedOffset, a.partitionLedgerOf(b.partitions[partitionIndex]).log.startOffset)
 	case journal.PartitionRevoked, journal.PartitionLost:
 		b.releasePartition(partitionIndex, e.memberIndex, e.at)
@@ -58,7 +59,8 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 		if s.needsPosition {
 			a.countCommittedRecords(b, s, e.entry.Offset, e.at)
 			s.uncommittedEntries = s.uncommittedEntries[:0]
-			s.needsPosition, s.position = false, e.entry.Offset
+			s.needsPosition = false
+			s.position = e.entry.Offset
 		}
 		if e.entry.Count > 0 {
 			b.markResumed(s, e.at)
@@ -69,7 +71,8 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 		}
 	case journal.OffsetReset:
 		if s.ownerMemberIndex == e.memberIndex {
-			s.needsPosition, s.position = false, e.entry.Offset
+			s.needsPosition = false
+			s.position = e.entry.Offset
 		}
 	case journal.OffsetCommitted:
 		s.committedOffset = e.entry.Offset
@@ -82,7 +85,9 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 		}
 	case journal.CommitFailed:
 		if s.ownerMemberIndex == e.memberIndex && a.isExactlyOnce(b) {
-			s.uncommittedEntries, s.needsPosition = s.uncommittedEntries[:0], true // Discard the uncommitted records, because the consumer reads them again after the failed commit.
+			// Discard the uncommitted records, because the consumer reads them again after the failed commit.
+			s.uncommittedEntries = s.uncommittedEntries[:0]
+			s.needsPosition = true
 		}
 	}
 }
@@ -110,7 +115,8 @@ func (g *groupLedger) releasePartition(partitionIndex, memberIndex int, at scena
 // markStopped records that the partition is not being consumed from the given time on.
 func (s *partitionConsumptionState) markStopped(at scenarioTime) {
 	if !s.isConsumptionStopped {
-		s.isConsumptionStopped, s.stoppedAt = true, at
+		s.isConsumptionStopped = true
+		s.stoppedAt = at
 	}
 }
 
@@ -140,7 +146,8 @@ func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResul
 // firstUnprocessedOffset returns the offset at which the processed records of a polled range end. The
 // poll's entries must be sorted.
 func (a *runAnalyzer) firstUnprocessedOffset(p *pollResult, r polledRange) int64 {
-	next, log := r.firstOffset, &a.partitionLedgerOf(r.partition).log
+	next := r.firstOffset
+	log := &a.partitionLedgerOf(r.partition).log
 	isCompacted := a.spec.Topics[r.partition.Topic].Config.IsCompacted()
 	for _, e := range p.processedEntries {
 		if partitionOf(e) == r.partition && (e.Offset == next || isCompacted && log.isCompactedRange(next, e.Offset)) {
@@ -165,7 +172,9 @@ func (a *runAnalyzer) countProcessed(b *groupLedger, e *journal.Entry, at scenar
 	if r.partition == unknownOffsetOrPartition {
 		r.partition = e.Partition
 	}
-	read, sentAt := &b.consumptionByTopic[b.primaryTopic(int(e.TopicIndex))], r.scheduledAt // A copy is as old as its own send.
+	// A copy is as old as its own send.
+	read := &b.consumptionByTopic[b.primaryTopic(int(e.TopicIndex))]
+	sentAt := r.scheduledAt
 	r = a.originalOf(e.RecordID)
 	if a.hasRoutes(r) {
 		a.lineage.addRead(r, b.groupIndex, position, at)

@@ -14,7 +14,8 @@ import (
 func TestConsumedRecordCountsAsDelivered(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	a := p.send(millis(100))
 	p.ackSend(millis(105), a, 0, 0)
 	m.consume(millis(110), 0, 0, 1, a)
@@ -38,8 +39,11 @@ func TestConsumedRecordCountsAsDelivered(t *testing.T) {
 func TestTruncatedAckedRecordIsLostUnlessConsumed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	lost, read, kept := p.send(millis(100)), p.send(millis(200)), p.send(millis(300))
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
+	lost := p.send(millis(100))
+	read := p.send(millis(200))
+	kept := p.send(millis(300))
 	p.ackSend(millis(105), lost, 0, 1)
 	p.ackSend(millis(205), read, 0, 2)
 	p.ackSend(millis(305), kept, 0, 1)
@@ -58,7 +62,10 @@ func TestFailedSendsAreClassifiedByError(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p := s.addProducer(0)
-	expired, phantom, dropped, pending := p.send(millis(100)), p.send(millis(200)), p.send(millis(300)), p.send(millis(400))
+	expired := p.send(millis(100))
+	phantom := p.send(millis(200))
+	dropped := p.send(millis(300))
+	pending := p.send(millis(400))
 	p.failSend(millis(900), expired, 0, journal.CodeTimedOut)
 	p.failSend(millis(900), phantom, 0, journal.CodeTimedOut)
 	p.failSend(millis(900), dropped, -1, journal.CodeBufferFull)
@@ -103,7 +110,8 @@ func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	s := newBasicRun(t, "1", "[{at: 2 s, kind: producer_crash, target: producer p, duration: 3 s}]")
 	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)}}
 	p := s.addProducer(0)
-	inMemory, written := p.send(millis(1998)), p.send(millis(1999))
+	inMemory := p.send(millis(1998))
+	written := p.send(millis(1999))
 	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000), millis(4000)) // These two records are generated while the producer is down.
 	p = s.addProducer(1)
 	after := p.send(millis(6000))
@@ -133,8 +141,11 @@ func TestUnexpectedProducerCrashProducesWarning(t *testing.T) {
 func TestRetentionLosesOnlyUnconsumedRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	read, unread, kept := p.send(millis(100)), p.send(millis(200)), p.send(millis(300))
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
+	read := p.send(millis(100))
+	unread := p.send(millis(200))
+	kept := p.send(millis(300))
 	for i, id := range []journal.RecordID{read, unread, kept} {
 		p.ackSend(millis(400+i), id, 0, int64(i))
 	}
@@ -152,7 +163,9 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[{at: 2 s, kind: consumer_crash, target: member 1 of g}]")
 	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second)}}
-	p, m, successor := s.addProducer(0), s.addConsumer(1, 0), s.addConsumer(2, 1)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
+	successor := s.addConsumer(2, 1)
 	ids := make([]journal.RecordID, 0, 6)
 	for i := range 6 {
 		id := p.send(millis(100 + i))
@@ -187,7 +200,8 @@ func TestRebalancePauseStartsWhenConsumerIsPaused(t *testing.T) {
 			"FAULTS", "[{at: 2 s, kind: consumer_pause, duration: 1 s, target: "+target+"}]",
 		).Replace(basicScenario))
 		s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second)}}
-		p, successor := s.addProducer(0), s.addConsumer(1)
+		p := s.addProducer(0)
+		successor := s.addConsumer(1)
 		s.addConsumer(2).shutDown()
 		paused := s.addConsumer(3, 0)
 		paused.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
@@ -209,7 +223,8 @@ func TestRebalancePauseThatOutlastsTheRunCountsIfRecordsWait(t *testing.T) {
 	t.Parallel()
 	for _, isRead := range []bool{false, true} {
 		s := newBasicRun(t, "all", "[]")
-		p, m := s.addProducer(0), s.addConsumer(1, 0)
+		p := s.addProducer(0)
+		m := s.addConsumer(1, 0)
 		s.addConsumer(2).shutDown()
 		m.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
 		id := p.send(millis(100))
@@ -230,8 +245,12 @@ func TestRebalancePauseThatOutlastsTheRunCountsIfRecordsWait(t *testing.T) {
 func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
-	p, m, other := s.addProducer(0), s.addConsumer(1, 0), s.addConsumer(2, 1)
-	a, b, c := p.send(millis(100)), p.send(millis(101)), p.send(millis(102))
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
+	other := s.addConsumer(2, 1)
+	a := p.send(millis(100))
+	b := p.send(millis(101))
+	c := p.send(millis(102))
 	for i, id := range []journal.RecordID{a, b, c} {
 		p.ackSend(millis(110+i), id, 0, 0)
 	}
@@ -251,7 +270,8 @@ func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 func TestEventsAfterRunEndAreIgnored(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	a, b := p.send(millis(9990)), p.send(millis(9991))
 	p.ackSend(millis(9995), a, 0, 0)
 	p.ackSend(11*time.Second+millis(1), b, 0, 1)
@@ -272,7 +292,8 @@ func TestRunEndsWhenAllRecordsAreConsumed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	s.observations.LogEndOffsets = map[ledger.Partition]int64{}
-	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	p := s.addProducer(0)
+	m := s.addConsumer(1, 0)
 	a := p.send(millis(9990))
 	p.ackSend(millis(10_020), a, 0, 0)
 	m.consume(millis(10_110), 0, 0, 1, a)
@@ -359,6 +380,7 @@ func TestAbortedRecordIsNotCountedAsTruncated(t *testing.T) {
 	p := s.addProducer(0)
 	p.ackSend(millis(105), p.send(millis(100)), 0, 0)
 	p.ackSend(millis(205), p.send(millis(200)), 0, 1)
-	s.observations.LogEndOffsets[ledger.Partition{}], s.observations.TransactionMarkerOffsets = 2, map[ledger.Partition][]int64{{}: {1}}
+	s.observations.LogEndOffsets[ledger.Partition{}] = 2
+	s.observations.TransactionMarkerOffsets = map[ledger.Partition][]int64{{}: {1}}
 	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.client_crash": 1, "lost.acked": 1, "truncated": 1})
 }

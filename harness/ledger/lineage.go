@@ -54,7 +54,8 @@ type groupVisit struct {
 func (a *runAnalyzer) readRoutes() error {
 	l, paths := &a.lineage, a.spec.Paths()
 	l.routesByProducer = make([][]route, len(a.spec.Producers))
-	l.copies, l.visits = map[recordAt][]logPosition{}, map[recordAt]*groupVisit{}
+	l.copies = map[recordAt][]logPosition{}
+	l.visits = map[recordAt]*groupVisit{}
 	l.mirrorSends = map[recordAt][]*trackedRecord{}
 	for i := range paths {
 		l.counts = append(l.counts, result.PathCounts{Steps: make([]result.StepCounts, len(paths[i].Steps))})
@@ -72,7 +73,8 @@ func (a *runAnalyzer) readRoutes() error {
 
 // addDirectRoutes adds a route to each group that reads a producer's topic and is on none of its paths.
 func (a *runAnalyzer) addDirectRoutes(p int) {
-	routes, topic := &a.lineage.routesByProducer[p], a.spec.Producers[p].Topic
+	routes := &a.lineage.routesByProducer[p]
+	topic := a.spec.Producers[p].Topic
 	for g := range a.spec.Groups {
 		isOnPath := slices.ContainsFunc(*routes, func(x route) bool { return x.StepIndex(scenario.GroupStep, g) >= 0 })
 		if isOnPath || !slices.Contains(a.spec.Groups[g].Topics, topic) {
@@ -142,7 +144,8 @@ func (l *lineage) addRead(r *trackedRecord, group int, position logPosition, at 
 
 func (l *lineage) addAck(r *trackedRecord, group int, at scenarioTime) {
 	if v := l.addVisit(r, group); !v.isAcked || at < v.firstAckAt {
-		v.isAcked, v.firstAckAt = true, at
+		v.isAcked = true
+		v.firstAckAt = at
 	}
 }
 
@@ -152,7 +155,8 @@ func (a *runAnalyzer) classifyAlongRoutes(p int, r *trackedRecord) {
 	if !a.hasRoutes(r) {
 		return
 	}
-	s, isInFlight := a.producerCountsOf(r), false
+	s := a.producerCountsOf(r)
+	isInFlight := false
 	var loss *scenario.Step
 	for _, x := range a.lineage.routesByProducer[p] {
 		a.countDuplicatesOnRoute(r, &x)
@@ -199,7 +203,8 @@ func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, can
 		case scenario.ProducerStep:
 			holds = r.status == sendPending && (r.timesInLog == 0 || a.isDestroyed(int(r.topicIndex)))
 		case scenario.TopicStep:
-			hasReached, holds = a.wasAppended(r, step.Index, x), a.isWaitingInTopic(r, step.Index, x)
+			hasReached = a.wasAppended(r, step.Index, x)
+			holds = a.isWaitingInTopic(r, step.Index, x)
 		case scenario.FailoverStep:
 			hasReached = a.wasSkippedByFailover(r, step.Index)
 		case scenario.GroupStep:
@@ -232,7 +237,8 @@ func (a *runAnalyzer) forwardsTo(group, topic int) bool {
 // groups belong to aborted transactions. A lost cluster is resumed to read its logs, and then appends the requests that
 // were waiting, so its logs are no evidence.
 func (a *runAnalyzer) hasForwarded(r *trackedRecord, group int) bool {
-	g, v := &a.spec.Groups[group], a.lineage.visitOf(r, group)
+	g := &a.spec.Groups[group]
+	v := a.lineage.visitOf(r, group)
 	return v.isAcked && g.Delivery != scenario.ExactlyOnce || v.writeCount > 0 && !a.isDestroyed(*g.Forward)
 }
 
@@ -245,7 +251,8 @@ func (a *runAnalyzer) isWaitingInTopic(r *trackedRecord, topic int, x *route) bo
 		if step.Kind != scenario.GroupStep {
 			continue
 		}
-		b, read := &a.groupLedgers[step.Index], a.lineage.visitOf(r, step.Index).positions
+		b := &a.groupLedgers[step.Index]
+		read := a.lineage.visitOf(r, step.Index).positions
 		for _, at := range a.lineage.copies[recordAt{r, topic}] {
 			i, subscribed := b.indexByPartition[at.Partition]
 			if subscribed && b.isReading(i, a.runEnd) && !slices.Contains(read, at) && !b.hasSkipped(at.Partition, at.offset) {
@@ -258,7 +265,9 @@ func (a *runAnalyzer) isWaitingInTopic(r *trackedRecord, topic int, x *route) bo
 
 // stateInGroup reports whether a group has processed or skipped a record, and whether it can still forward it.
 func (a *runAnalyzer) stateInGroup(r *trackedRecord, group int) (hasReached, holds bool) {
-	g, b, v := &a.spec.Groups[group], &a.groupLedgers[group], a.lineage.visitOf(r, group)
+	g := &a.spec.Groups[group]
+	b := &a.groupLedgers[group]
+	v := a.lineage.visitOf(r, group)
 	if v.readCount > 0 {
 		if g.Forward == nil || a.hasForwarded(r, group) || g.Delivery == scenario.AtMostOnce {
 			return true, false

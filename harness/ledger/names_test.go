@@ -25,7 +25,9 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			s := newRunFromYAML(t, string(e.Source))
 			// Shorten the scenario, because the simulation time grows with the duration of the
 			// load.
-			s.observations.Spec.Duration, s.observations.Spec.Drain, s.observations.Spec.Faults = 2*time.Second, time.Second, nil
+			s.observations.Spec.Duration = 2 * time.Second
+			s.observations.Spec.Drain = time.Second
+			s.observations.Spec.Faults = nil
 			model, err := batch.New(s.observations.Spec)
 			if err != nil {
 				t.Fatal(err)

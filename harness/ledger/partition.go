@@ -140,7 +140,8 @@ func (a *runAnalyzer) partitionChanges() [][][]partitionChange {
 // replayPartition replays the metadata changes of partition p of topic t. It counts elections and
 // ISR changes and builds the partition's state intervals.
 func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
-	pl, topic := &a.topicLedgers[t].partitions[p], &a.topicLedgers[t]
+	pl := &a.topicLedgers[t].partitions[p]
+	topic := &a.topicLedgers[t]
 	pl.isDestroyed = a.isDestroyed(t)
 	for _, m := range changes {
 		if m.at < 0 {
@@ -231,7 +232,8 @@ func (p *partitionLedger) addUnhealthyTime(s *partitionStateInterval, until, loa
 // registered. Nothing is recorded if the old leader recovers first.
 func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionChange) {
 	leader := metadatalog.NoLeader
-	failedAt, leaderFailed := scenarioTime(0), false
+	failedAt := scenarioTime(0)
+	leaderFailed := false
 	next := 0
 	applyTransitions := func(until scenarioTime) {
 		for ; next < len(a.faults.healthChanges) && a.faults.healthChanges[next].at <= until; next++ {
@@ -241,7 +243,8 @@ func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionCh
 			case b.recovered:
 				leaderFailed = false
 			case !leaderFailed:
-				failedAt, leaderFailed = b.at, true
+				failedAt = b.at
+				leaderFailed = true
 			}
 		}
 	}
@@ -303,7 +306,8 @@ func (p *partitionLedger) mergeInferredWatermarks() {
 	byTime := func(x, y observedWatermark) int { return compareTimes(x.at, y.at) }
 	slices.SortStableFunc(p.inferredWatermarks, byTime)
 	var accepted []observedWatermark
-	next, current := 0, 0
+	next := 0
+	current := 0
 	for _, r := range p.inferredWatermarks {
 		for current+1 < len(p.stateIntervals) && p.stateIntervals[current+1].startTime <= r.at {
 			current++

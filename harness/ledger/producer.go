@@ -140,7 +140,9 @@ func (a *runAnalyzer) readSentRecords(p int, file *journal.File, progress []send
 		}
 		l := &progress[e.RecordID.InstanceIndex]
 		if e.Kind == journal.ShutdownCompleted {
-			l.hasShutdownCompletedEntry, l.firstUnsentSequence, leaving = true, e.RecordID.SequenceNumber, true
+			l.hasShutdownCompletedEntry = true
+			l.firstUnsentSequence = e.RecordID.SequenceNumber
+			leaving = true
 			continue
 		}
 		if err := a.markSent(e, l); err != nil {
@@ -164,11 +166,13 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 		return fmt.Errorf("it sent record %d after record %d", e.RecordID.SequenceNumber, l.nextSequence-1)
 	}
 	if !l.hasSent {
-		l.hasSent, l.firstSequence = true, e.RecordID.SequenceNumber
+		l.hasSent = true
+		l.firstSequence = e.RecordID.SequenceNumber
 	}
 	l.nextSequence = e.RecordID.SequenceNumber + 1
 	r.enqueuedAt = a.unixToScenarioTime(e.AtUnixNanos)
-	r.sent, r.sentBeforeEnd = true, r.enqueuedAt <= a.runEnd
+	r.sent = true
+	r.sentBeforeEnd = r.enqueuedAt <= a.runEnd
 	if r.sentBeforeEnd {
 		a.producerLedgers[e.RecordID.ProducerIndex].generatorDelay.Add(max(0, e.LoadGeneratorDelayNanos), 1)
 	}
@@ -202,13 +206,17 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 		}
 		switch {
 		case e.Kind == journal.RecordAcked:
-			r.status, r.completedAt, r.offset = sendAcked, at, e.Offset
+			r.status = sendAcked
+			r.completedAt = at
+			r.offset = e.Offset
 		case e.ErrorCode == journal.CodeCanceled || e.ErrorCode == journal.CodeClientClosed:
 			// The record stays pending: the send was canceled by the shutdown and did not fail.
 		case e.ErrorCode == journal.CodeBufferFull:
-			r.status, r.completedAt = sendDropped, at
+			r.status = sendDropped
+			r.completedAt = at
 		default:
-			r.status, r.completedAt = sendFailed, at
+			r.status = sendFailed
+			r.completedAt = at
 		}
 	}
 	return nil
@@ -228,7 +236,8 @@ func (a *runAnalyzer) finishIncarnation(p int, file *journal.File, progress []se
 		l := &progress[i]
 		for k := l.firstSequence; k < l.nextSequence && !leaving; k++ {
 			if r := &list[k]; r.status == sendPending {
-				r.status, r.completedAt = sendLostInCrash, crashTime
+				r.status = sendLostInCrash
+				r.completedAt = crashTime
 			}
 		}
 		if !isLast {

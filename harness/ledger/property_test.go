@@ -98,7 +98,8 @@ func (run *randomRunGenerator) checkInvariants(seed uint64, got analysisResultCh
 			generated += len(list)
 		}
 	}
-	logEntries, logged := 0, map[journal.RecordID]bool{}
+	logEntries := 0
+	logged := map[journal.RecordID]bool{}
 	for _, log := range run.observations.FinalLogsByPartition {
 		for _, r := range log {
 			logEntries++
@@ -264,11 +265,15 @@ func (run *randomRunGenerator) generateConsumerAction(l clientJournalBuilder, no
 	case len(log) > 0:
 		from := run.rng.IntN(len(log))
 		polled := log[from:min(len(log), from+1+run.rng.IntN(10))]
-		e.Kind, e.Offset, e.Count = journal.RecordsPolled, polled[0].Offset, int32(len(polled))
+		e.Kind = journal.RecordsPolled
+		e.Offset = polled[0].Offset
+		e.Count = int32(len(polled))
 		l.addEntry(now, e)
-		e.Kind, e.Count = journal.RecordProcessed, 0
+		e.Kind = journal.RecordProcessed
+		e.Count = 0
 		for i, r := range polled[:run.rng.IntN(len(polled)+1)] {
-			e.Offset, e.RecordID = r.Offset, r.ID
+			e.Offset = r.Offset
+			e.RecordID = r.ID
 			l.addEntry(now+time.Duration(i)*time.Millisecond, e)
 		}
 	}

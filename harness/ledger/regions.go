@@ -13,10 +13,12 @@ import (
 // that is in the source log twice has two sends. Those complete in order, because they go to the same partition.
 func (a *runAnalyzer) readMirrorJournal(file *journal.File) {
 	var sends []*trackedRecord
-	group, open := file.Header.SpecIndex, map[recordAt][]*trackedRecord{}
+	group := file.Header.SpecIndex
+	open := map[recordAt][]*trackedRecord{}
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		key, at := recordAt{a.recordByID(e.RecordID), int(e.TopicIndex)}, a.unixToScenarioTime(e.AtUnixNanos)
+		key := recordAt{a.recordByID(e.RecordID), int(e.TopicIndex)}
+		at := a.unixToScenarioTime(e.AtUnixNanos)
 		switch {
 		case key.record == nil || !a.hasPartition(partitionOf(e)):
 		case e.Kind == journal.RecordSent:
@@ -102,9 +104,11 @@ func (a *runAnalyzer) linkDelays() *stats.Sketch {
 		}
 		a.forEachRecord(func(_ int, r *trackedRecord) {
 			v := a.lineage.visitOf(r, i)
-			at, hasCrossed := v.firstReadAt, v.readCount > 0
+			at := v.firstReadAt
+			hasCrossed := v.readCount > 0
 			if g.Forward != nil {
-				at, hasCrossed = v.firstAckAt, v.isAcked
+				at = v.firstAckAt
+				hasCrossed = v.isAcked
 			}
 			if hasCrossed && r.scheduledAt >= a.warmupEnd {
 				delays.Add(max(0, int64(at-r.scheduledAt)), 1)
@@ -137,7 +141,9 @@ func (a *runAnalyzer) recoveryOf(p int) (recovery tally.Recovery, found bool) {
 	if first == nil {
 		return recovery, false
 	}
-	recovery.IsOfGroup, recovery.HasConsumers, recovery.HasFailedOver = true, true, first.resumedAt < a.loadEnd
+	recovery.IsOfGroup = true
+	recovery.HasConsumers = true
+	recovery.HasFailedOver = first.resumedAt < a.loadEnd
 	recovery.FailedAt = a.failureTime(a.spec.Topics[topic].Cluster, first.stoppedAt)
 	a.fillRecoveryPoint(&recovery, p, first)
 	return recovery, true
@@ -159,7 +165,8 @@ func (a *runAnalyzer) failureTime(cluster int, stoppedAt scenarioTime) scenarioT
 // fillRecoveryPoint sets the records that the primary cluster had acknowledged, and that the standby lacks when a group
 // starts there.
 func (a *runAnalyzer) fillRecoveryPoint(recovery *tally.Recovery, p int, x *groupFailover) {
-	mirror, oldest := a.spec.MirrorOf(a.spec.Producers[p].Topic, x.Cluster), recovery.FailedAt
+	mirror := a.spec.MirrorOf(a.spec.Producers[p].Topic, x.Cluster)
+	oldest := recovery.FailedAt
 	a.forEachRecord(func(producer int, r *trackedRecord) {
 		if producer != p || !a.isConfirmed(r) || r.scheduledAt > recovery.FailedAt {
 			return
@@ -169,6 +176,7 @@ func (a *runAnalyzer) fillRecoveryPoint(recovery *tally.Recovery, p int, x *grou
 			oldest = min(oldest, r.scheduledAt)
 		}
 	})
-	recovery.HasMirror, recovery.MissingRecords = mirror >= 0, recovery.MissingAckedRecords
+	recovery.HasMirror = mirror >= 0
+	recovery.MissingRecords = recovery.MissingAckedRecords
 	recovery.MissingPeriod = recovery.FailedAt - oldest
 }

@@ -76,7 +76,8 @@ func (j clientJournalBuilder) process(at time.Duration, topic uint16, offset int
 // mirror reads consecutive records from east, and appends them to west.
 func (j clientJournalBuilder) mirror(at time.Duration, offset int64, ids ...journal.RecordID) {
 	j.process(at, east, offset, ids...)
-	o, to := j.syntheticRun.observations, ledger.Partition{Topic: west}
+	o := j.syntheticRun.observations
+	to := ledger.Partition{Topic: west}
 	for _, id := range ids {
 		j.addEntry(at, journal.Entry{Kind: journal.RecordSent, TopicIndex: west, RecordID: id})
 		j.addEntry(at+millis(5), journal.Entry{Kind: journal.RecordAcked, TopicIndex: west, RecordID: id, Offset: o.LogEndOffsets[to]})
@@ -179,7 +180,9 @@ func TestFailoverAfterRegionLoss(t *testing.T) {
 			standby.shutDown()
 
 			got := s.analyze()
-			c.records["generated"], c.records["acked"], c.records["truncated"] = 5, 5, 2
+			c.records["generated"] = 5
+			c.records["acked"] = 5
+			c.records["truncated"] = 2
 			got.checkRecordCounts(c.records)
 			got.checkMetricValues(map[string]float64{"rpo.acked": 2, "rpo.time": 0.6, "rto.consumers": 7, "rebalances{group=g}": 1})
 			s.checkPath(got, c.records["duplicated.consumed"], c.steps)
@@ -229,7 +232,8 @@ func TestRunEndsWithoutTheLostRegion(t *testing.T) {
 		s, _ := newRegionsRun(t, "east, location: east", `
   - {at: 1 s, kind: machine_loss, target: cluster east}
   - {at: 2 s, kind: group_switch, target: members of g, duration: 3 s}`, 1)
-		s.observations.Faults[0].BrokerIDs, s.observations.RunEndTime = []int{1, 2, 3}, runStartTime().Add(20*time.Second)
+		s.observations.Faults[0].BrokerIDs = []int{1, 2, 3}
+		s.observations.RunEndTime = runStartTime().Add(20 * time.Second)
 		s.addPartitionChange(-4*time.Second, west, 0, metadatalog.PartitionRegistration{Leader: 4, Replicas: []int32{4, 5, 6}, ISR: []int32{4, 5, 6}})
 		s.addMember(0, 0, -time.Second, east)
 		s.addMember(1, 0, -time.Second, east)

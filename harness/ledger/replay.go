@@ -8,7 +8,8 @@ import "github.com/kafkasim/kafkasim/models/result"
 func (a *runAnalyzer) replayTimeline() []result.Series {
 	series := a.newSeries()
 	a.collectWatermarkSamples()
-	point, last := 0, max(a.lastCompletionTime(), a.serviceHistory.idleSince)
+	point := 0
+	last := max(a.lastCompletionTime(), a.serviceHistory.idleSince)
 	for now := scenarioTime(0); now <= a.runEnd; now += SampleInterval {
 		a.advanceStateTo(now)
 		for g := range a.groupLedgers {
@@ -68,7 +69,8 @@ func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 	for g := range a.groupLedgers {
 		b := &a.groupLedgers[g]
 		for partitionIndex, at := range b.partitions {
-			p, s := a.partitionLedgerOf(at), &b.partitionStates[partitionIndex]
+			p := a.partitionLedgerOf(at)
+			s := &b.partitionStates[partitionIndex]
 			if !b.isReading(partitionIndex, a.runEnd) || p.isDestroyed && !p.hasLeader(now) {
 				continue
 			}

@@ -24,7 +24,9 @@ func (a *runAnalyzer) newSeries() (series []result.Series) {
 
 // sampleSeries fills in one point of every time series except the rates.
 func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenarioTime) {
-	leaderless, underReplicated, underMinISR := 0, 0, 0
+	leaderless := 0
+	underReplicated := 0
+	underMinISR := 0
 	for b := range a.seriesLayout.BrokerCount() {
 		series[a.seriesLayout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[point] = 0
 	}
@@ -94,12 +96,14 @@ func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
 // fillEventRates sets each element of values to the number of events per second in the preceding
 // time step of the series. times must be sorted in ascending order.
 func (a *runAnalyzer) fillEventRates(values []float64, times []scenarioTime) {
-	n, before := 0, 0
+	n := 0
+	before := 0
 	for point := range values {
 		for n < len(times) && times[n] <= a.seriesPointTime(point) {
 			n++
 		}
-		values[point], before = float64(n-before)/a.runObservations.TimeSeriesGrid.Step.Seconds(), n
+		values[point] = float64(n-before) / a.runObservations.TimeSeriesGrid.Step.Seconds()
+		before = n
 	}
 }
 

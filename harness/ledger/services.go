@@ -66,7 +66,8 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 	var late stats.Sketch
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at, requestedAt := a.unixToScenarioTime(e.AtUnixNanos), a.unixToScenarioTime(e.ScheduledAtUnixNanos)
+		at := a.unixToScenarioTime(e.AtUnixNanos)
+		requestedAt := a.unixToScenarioTime(e.ScheduledAtUnixNanos)
 		switch {
 		case e.Kind == journal.RequestSent:
 			sum.Total++
@@ -99,13 +100,16 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 // appendBusyThreadChanges reads the journal of one service process and appends each change in its number
 // of busy threads to changes. A crash frees all of the process's threads.
 func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busyThreadCountChange) []busyThreadCountChange {
-	busyThreads, leaving := 0, false
+	busyThreads := 0
+	leaving := false
 	for k := range file.Entries {
 		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // other entries belong to the service's producer
 		case journal.ThreadAcquired:
-			busyThreads, changes = busyThreads+1, append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), 1})
+			busyThreads++
+			changes = append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), 1})
 		case journal.ThreadReleased:
-			busyThreads, changes = busyThreads-1, append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), -1})
+			busyThreads--
+			changes = append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), -1})
 		case journal.RecordPublishedForRequest:
 			a.serviceHistory.originByRecordID[e.RecordID] = recordOrigin{int(e.Count), a.unixToScenarioTime(e.ScheduledAtUnixNanos)}
 		case journal.ShutdownRequested:
@@ -125,7 +129,8 @@ func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busy
 // serviceInstanceCrashTime returns the time of death of a service instance that did not shut down
 // cleanly, and whether an injected fault killed it.
 func (a *runAnalyzer) serviceInstanceCrashTime(file *journal.File) (scenarioTime, bool) {
-	last, h := a.lastEntryTime(file), &file.Header
+	last := a.lastEntryTime(file)
+	h := &file.Header
 	at, expected := a.findKillTime(last, func(f *scenario.Fault) bool {
 		t := &f.Target
 		return f.Kind == scenario.ServiceCrash && t.Service == h.SpecIndex && (t.Node == 0 || t.Node == h.MemberNumber)
@@ -176,7 +181,8 @@ func (a *runAnalyzer) fillServiceSeries(series []result.Series, points int) {
 	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()].Values[:points], a.serviceHistory.requestTimes)
 	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()+1].Values[:points], a.serviceHistory.responseTimes)
 	for i, steps := range a.serviceHistory.threadChangesByService {
-		busyThreads, v := 0, &a.spec.Services[i]
+		busyThreads := 0
+		v := &a.spec.Services[i]
 		for at := range points {
 			for ; len(steps) > 0 && steps[0].at <= a.seriesPointTime(at); steps = steps[1:] {
 				busyThreads += steps[0].delta

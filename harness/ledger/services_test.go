@@ -17,7 +17,8 @@ services: {api: {threads: 2, time: 1 ms, publishes: events, answers: acknowledge
 requests: [{name: devices, to: api, rate: 10/s}]`,
 		"FAULTS", "[{at: 3 s, kind: service_crash, target: api}]").Replace(basicScenario))
 	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(3 * time.Second)}}
-	devices, api := s.addJournal(journal.RoleRequestGenerator, 0, 0, 0), s.addJournal(journal.RoleService, 0, 1, 0)
+	devices := s.addJournal(journal.RoleRequestGenerator, 0, 0, 0)
+	api := s.addJournal(journal.RoleService, 0, 1, 0)
 	request := func(at time.Duration) int64 {
 		requestedAt := runStartTime().Add(at).UnixNano()
 		devices.addEntry(at, journal.Entry{Kind: journal.RequestSent, ScheduledAtUnixNanos: requestedAt})

@@ -61,7 +61,8 @@ func (a *runAnalyzer) readShareDeliveries(b *groupLedger) {
 
 // readShareDelivery adds one attempt to process a record, from a poll that ended at pollEnd.
 func (a *runAnalyzer) readShareDelivery(b *groupLedger, e *journal.Entry, pollEnd scenarioTime) {
-	g, s := &a.spec.Groups[b.groupIndex], &b.partitionStates[b.indexByPartition[partitionOf(e)]].share
+	g := &a.spec.Groups[b.groupIndex]
+	s := &b.partitionStates[b.indexByPartition[partitionOf(e)]].share
 	if e.Kind == journal.ProcessingFailed && g.Processing.Failing.Then != scenario.SkipRecord && int(e.Count) < g.Config.Share.DeliveryLimit {
 		if e.Count == 1 {
 			b.consumptionByTopic[e.TopicIndex].retriedCount++
@@ -72,7 +73,8 @@ func (a *runAnalyzer) readShareDelivery(b *groupLedger, e *journal.Entry, pollEn
 		s.handled[e.Offset] = pollEnd
 	}
 	if e.Count >= s.deliveryCounts[e.Offset] {
-		s.deliveryCounts[e.Offset], s.acknowledged[e.Offset] = e.Count, pollEnd
+		s.deliveryCounts[e.Offset] = e.Count
+		s.acknowledged[e.Offset] = pollEnd
 	}
 }
 
@@ -86,7 +88,8 @@ func (a *runAnalyzer) applyShareEventsUntil(b *groupLedger, now scenarioTime) {
 		}
 	}
 	for i, at := range b.partitions {
-		s, log := &b.partitionStates[i], &a.partitionLedgerOf(at).log
+		s := &b.partitionStates[i]
+		log := &a.partitionLedgerOf(at).log
 		s.position = s.share.handled.firstUnfinished(log, s.position, now)
 		s.committedOffset = s.share.acknowledged.firstUnfinished(log, s.committedOffset, now)
 	}

@@ -24,7 +24,9 @@ func newStorageRun(t *testing.T, topicSetting string) *syntheticRun {
 func TestCompactionDoesNotHideLostRecords(t *testing.T) {
 	t.Parallel()
 	s := newStorageRun(t, "cleanup.policy: compact")
-	producer, consumer, at := s.addProducer(0), s.addConsumer(1, 0), ledger.Partition{}
+	producer := s.addProducer(0)
+	consumer := s.addConsumer(1, 0)
+	at := ledger.Partition{}
 	consumer.addEntry(2*time.Second, journal.Entry{Kind: journal.RecordsPolled, Count: 2})
 	var keys []string
 	for i, r := range []struct {
@@ -48,7 +50,8 @@ func TestCompactionDoesNotHideLostRecords(t *testing.T) {
 			s.observations.FinalLogsByPartition[at] = []ledger.LogRecord{{Offset: r.offset, ID: id}}
 		}
 	}
-	s.observations.CompactedKeys, s.observations.LogEndOffsets = [][][]string{{keys}}, map[ledger.Partition]int64{at: 4}
+	s.observations.CompactedKeys = [][][]string{{keys}}
+	s.observations.LogEndOffsets = map[ledger.Partition]int64{at: 4}
 	producer.shutDown()
 	consumer.shutDown()
 	got := s.analyzeWithIdleClients()

@@ -29,7 +29,9 @@ func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 	s.Brokers = make([]tally.Broker, len(brokers))
 	for b := range s.Brokers {
 		broker := &s.Brokers[b]
-		broker.NetworkInBytesPerSecond, broker.NetworkOutBytesPerSecond, broker.DiskWriteBytesPerSecond = new(stats.Sketch), new(stats.Sketch), new(stats.Sketch)
+		broker.NetworkInBytesPerSecond = new(stats.Sketch)
+		broker.NetworkOutBytesPerSecond = new(stats.Sketch)
+		broker.DiskWriteBytesPerSecond = new(stats.Sketch)
 		samples := a.resourceUsageSamplesOfNode(b + 1)
 		for i := 1; i < len(samples); i++ {
 			a.addThroughputSample(broker, &samples[i-1], &samples[i])
@@ -48,14 +50,17 @@ func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 // cpuUtilization returns the fraction of its cores that a broker used during the load, on average
 // and in the busiest second.
 func (a *runAnalyzer) cpuUtilization(samples []ResourceUsageSample, cores int) (mean, peak tally.Utilization) {
-	used, length := time.Duration(0), time.Duration(0)
+	used := time.Duration(0)
+	length := time.Duration(0)
 	for i := 1; i < len(samples); i++ {
 		x, y := &samples[i-1], &samples[i]
 		if !a.isDuringLoad(x, y) {
 			continue
 		}
-		busy, elapsed := time.Duration(counterIncrease(int64(x.CPUTime), int64(y.CPUTime))), y.At.Sub(x.At)
-		used, length = used+busy, length+elapsed
+		busy := time.Duration(counterIncrease(int64(x.CPUTime), int64(y.CPUTime)))
+		elapsed := y.At.Sub(x.At)
+		used += busy
+		length += elapsed
 		peak.Known = true
 		peak.BusyFraction = max(peak.BusyFraction, busy.Seconds()/(elapsed.Seconds()*float64(cores)))
 	}

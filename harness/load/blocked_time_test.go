@@ -14,7 +14,8 @@ func TestBlockedTimeMatchesBruteForce(t *testing.T) {
 	for range 200 {
 		var b blockedTimeTracker
 		var busy [400]bool
-		queryAt, end := int64(0), int64(0)
+		queryAt := int64(0)
+		end := int64(0)
 		for range 20 {
 			from := end + int64(s.IntN(5))
 			end = from + int64(s.IntN(10))

@@ -131,10 +131,12 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 			j.PropertiesPerClient[i] = toOwnSettings(spec.Client, kafkaconfig.ProducerScope, j.PropertiesPerClient[i])
 		}
 		if spec.Config.Transactional {
-			j.TransactionInterval, j.PropertiesPerClient[i]["transactional.id"] = spec.CommitEvery, j.PropertiesPerClient[i]["transactional.id"]+"-"+strconv.Itoa(i)
+			j.TransactionInterval = spec.CommitEvery
+			j.PropertiesPerClient[i]["transactional.id"] = j.PropertiesPerClient[i]["transactional.id"] + "-" + strconv.Itoa(i)
 		}
 		for o, more := s.next(); more; o, more = s.next() {
-			key, size := int64(-1), valueLengthForRecordSize(o.sizeBytes, len(o.key))
+			key := int64(-1)
+			size := valueLengthForRecordSize(o.sizeBytes, len(o.key))
 			if o.key != nil {
 				key, _ = strconv.ParseInt(string(o.key), 10, 64) // Ignore the error, because generated keys are always decimal numbers.
 			}
@@ -150,7 +152,8 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 // selectRelease names the library and release to run, unless the client is the Java client.
 func (j *containerClientConfig) selectRelease(library scenario.Client, version kafkaconfig.LibraryVersion) {
 	if release, found := image.FindLibraryRelease(library, version); found {
-		j.Library, j.Release = library.Name(), release.Version.String()
+		j.Library = library.Name()
+		j.Release = release.Version.String()
 	}
 }
 

@@ -35,7 +35,10 @@ func newForwarder(r *clientRunner, g *scenario.Group) *forwarder {
 		return nil
 	}
 	f := &forwarder{commitInterval: g.Writer.CommitEvery, nextSequence: uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation}
-	f.clientRunner, f.spec, f.instanceIndex, f.metadataProbeRecord = r, g.Writer, r.processConfig.Member-1, &kgo.Record{}
+	f.clientRunner = r
+	f.spec = g.Writer
+	f.instanceIndex = r.processConfig.Member - 1
+	f.metadataProbeRecord = &kgo.Record{}
 	f.incompressibleFraction = incompressibleFractionFor(g.Writer)
 	return f
 }
@@ -117,7 +120,9 @@ func (m *consumer) endTransaction(ctx context.Context) {
 	_, e.GroupGeneration = m.client.GroupMetadata()
 	for topic, partitions := range offsets {
 		for partition, at := range partitions {
-			e.TopicIndex, e.Partition, e.Offset = m.topicIndexByName[topic], partition, at.Offset
+			e.TopicIndex = m.topicIndexByName[topic]
+			e.Partition = partition
+			e.Offset = at.Offset
 			if committed {
 				m.partitionPositions.markCommitted(topic, partition, at.Offset)
 			}

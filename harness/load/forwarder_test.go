@@ -29,7 +29,8 @@ func forwardedCountBySourceOffset(t *testing.T, c *kfake.Cluster, n int, files .
 		t.Fatal(err)
 	}
 	defer cl.Close()
-	counts, drained := map[partitionOffset]int{}, false
+	counts := map[partitionOffset]int{}
+	drained := false
 	for read := 0; read < n || !drained; {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		fetches := cl.PollFetches(ctx)

@@ -52,7 +52,8 @@ type brokerHealth struct {
 
 // clearInFlight discards the broker's in-flight requests.
 func (b *brokerHealth) clearInFlight() {
-	b.inFlightSendTimes, b.responsesSeenBeforeWriteHook = b.inFlightSendTimes[:0], 0
+	b.inFlightSendTimes = b.inFlightSendTimes[:0]
+	b.responsesSeenBeforeWriteHook = 0
 }
 
 func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) *partitionHealthTracker {

@@ -7,7 +7,8 @@ import (
 // fillLibrdkafkaConsumerConfig configures the Python consumer. It replaces the Java client's
 // assignor class in settings with librdkafka's name for the assignor.
 func fillLibrdkafkaConsumerConfig(j *containerClientConfig, g *scenario.Group, settings map[string]string) {
-	j.RecordsPerCall, j.StoresOffsets = g.Config.MaxPollRecords, !g.Config.Librdkafka.AutoOffsetStore
+	j.RecordsPerCall = g.Config.MaxPollRecords
+	j.StoresOffsets = !g.Config.Librdkafka.AutoOffsetStore
 	if j.StoresOffsets {
 		settings["enable.auto.offset.store"] = "false"
 	}

@@ -61,7 +61,8 @@ func ReplicationPolicy(spec *scenario.Spec, g *scenario.Group) string {
 func (p *ClientProcessConfig) fillMirrorConfig(j *containerClientConfig) {
 	g := &p.Spec.Groups[p.Index]
 	output := &p.Spec.Topics[*g.Forward]
-	from, to := &p.Spec.Clusters[g.Cluster], &p.Spec.Clusters[output.Cluster]
+	from := &p.Spec.Clusters[g.Cluster]
+	to := &p.Spec.Clusters[output.Cluster]
 	j.Mirror = &javaMirrorConfig{
 		Source: from.Name, Target: to.Name, Topic: output.Name, TopicIndex: *g.Forward, Connectors: []string{MirrorSourceConnector},
 	}
@@ -84,7 +85,8 @@ func (p *ClientProcessConfig) fillMirrorConfig(j *containerClientConfig) {
 	if len(groups) > 0 {
 		seconds := strconv.Itoa(int(p.Mirror.CheckpointInterval / time.Second))
 		all["sync.group.offsets.enabled"] = "true"
-		all["emit.checkpoints.interval.seconds"], all["sync.group.offsets.interval.seconds"] = seconds, seconds
+		all["emit.checkpoints.interval.seconds"] = seconds
+		all["sync.group.offsets.interval.seconds"] = seconds
 		j.Mirror.Connectors = append(j.Mirror.Connectors, "MirrorCheckpointConnector")
 	}
 	p.addWorkerProperties(all, from, to)
@@ -96,13 +98,18 @@ func (p *ClientProcessConfig) fillMirrorConfig(j *containerClientConfig) {
 
 // addWorkerProperties adds the settings of the worker, which coordinates through the target cluster, and of its clients.
 func (p *ClientProcessConfig) addWorkerProperties(all map[string]string, from, to *scenario.Cluster) {
-	g, worker := &p.Spec.Groups[p.Index], to.Name+"."
+	g := &p.Spec.Groups[p.Index]
+	worker := to.Name + "."
 	all[worker+"group.id"] = p.groupID()
-	all["plugin.discovery"], all[worker+"plugin.discovery"] = "service_load", "service_load" // Scanning the class path takes seconds.
+	// Scanning the class path takes seconds.
+	all["plugin.discovery"] = "service_load"
+	all[worker+"plugin.discovery"] = "service_load"
 	for _, kind := range []string{"offset", "status", "config"} {
-		all[kind+".storage.topic"], all[kind+".storage.replication.factor"] = mirrorStorageTopic(kind, p.groupID()), mirrorReplicas(to)
+		all[kind+".storage.topic"] = mirrorStorageTopic(kind, p.groupID())
+		all[kind+".storage.replication.factor"] = mirrorReplicas(to)
 	}
-	all["offset.storage.partitions"], all["status.storage.partitions"] = "1", "1"
+	all["offset.storage.partitions"] = "1"
+	all["status.storage.partitions"] = "1"
 	all[worker+"session.timeout.ms"] = strconv.FormatInt(g.WorkerSession.Milliseconds(), 10)
 	for _, s := range g.Settings {
 		switch value := strings.TrimSpace(s.Value); s.Name {

@@ -97,7 +97,8 @@ func (t *healthAwareTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, ba
 	size := unit.Bytes(len(r.Value) + recordOverheadBytes(len(r.Value), 0))
 	t.stickyBytesSent += size
 	if t.stickyBytesSent >= stickyPartitionBytes {
-		t.stickyPartition, t.stickyBytesSent = -1, size
+		t.stickyPartition = -1
+		t.stickyBytesSent = size
 	}
 	best := t.updateHealthRanks(n)
 	if t.stickyPartition >= 0 && t.stickyPartition < n && t.healthRankByPartition[t.stickyPartition] <= best {

@@ -260,7 +260,9 @@ func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 	if got := fixture.countPicksByPartition(0, 0, 0); got[2] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync without a queue", got)
 	}
-	q[2].pendingRecordCount, q[2].lastProgressAt = 1, nowNanos()-2*fixture.healthTracker.maxStallNanos // Make partition 2 look stalled: it has a pending record but no recent progress.
+	// Make partition 2 look stalled: it has a pending record but no recent progress.
+	q[2].pendingRecordCount = 1
+	q[2].lastProgressAt = nowNanos() - 2*fixture.healthTracker.maxStallNanos
 	if got := fixture.countPicksByPartition(0, 0, 0); got[0] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync", got)
 	}
@@ -273,7 +275,8 @@ func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 		t.Errorf("%v choices, want all alike where none is available", got)
 	}
 	fixture.healthTracker.topic = "no such topic"
-	q[0].pendingBytes, q[1].hasFullISR = 0, true
+	q[0].pendingBytes = 0
+	q[1].hasFullISR = true
 	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none has a leader", got)
 	}

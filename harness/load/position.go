@@ -143,7 +143,8 @@ func (p *positionTracker) discardUncommittedProgress() {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	for _, pos := range p.positionByPartition {
-		pos.polledOffset.Offset, pos.processedOffset.Offset = -1, -1
+		pos.polledOffset.Offset = -1
+		pos.processedOffset.Offset = -1
 	}
 }
 

@@ -104,7 +104,8 @@ func Start(ctx context.Context, launch ProcessLauncher, p ClientProcessConfig) (
 // readStatusUntilExit reads the child's status lines until it exits, then stores its exit error and
 // removes its configuration file.
 func (p *Process) readStatusUntilExit(out io.Reader, file string) {
-	lines, ready := bufio.NewScanner(out), sync.OnceFunc(func() { close(p.ready) })
+	lines := bufio.NewScanner(out)
+	ready := sync.OnceFunc(func() { close(p.ready) })
 	for lines.Scan() {
 		switch lines.Text() {
 		case statusReady:

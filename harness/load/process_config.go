@@ -80,13 +80,15 @@ func (p *ClientProcessConfig) Placement() (cluster, region int) {
 	switch p.Role {
 	case journal.RoleConsumer:
 		g := &p.Spec.Groups[p.Index]
-		cluster, location = g.Cluster, g.Location
+		cluster = g.Cluster
+		location = g.Location
 		if location == nil && g.Forward != nil {
 			return cluster, p.Spec.Topics[*g.Forward].Cluster
 		}
 	case journal.RoleProducer:
 		producer := &p.Spec.Producers[p.Index]
-		cluster, location = p.Spec.Topics[producer.Topic].Cluster, producer.Location
+		cluster = p.Spec.Topics[producer.Topic].Cluster
+		location = producer.Location
 	}
 	if location == nil {
 		return cluster, cluster

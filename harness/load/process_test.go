@@ -54,7 +54,8 @@ func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
 `+consumerGroupYAML("config: {auto.commit.interval.ms: 200}", "time: 0.1 ms"))
 	produce := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	consume := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
-	producer, consumer := startChildProcess(t, produce), startChildProcess(t, consume)
+	producer := startChildProcess(t, produce)
+	consumer := startChildProcess(t, consume)
 	for _, p := range []*Process{producer, consumer} {
 		if err := p.WaitReady(timeoutContext(t)); err != nil {
 			t.Fatal(err)

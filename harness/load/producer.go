@@ -222,7 +222,8 @@ func (in *producerInstance) sendRecord(id journal.RecordID, due int64, record *k
 	in.beginTransaction()
 	full := in.isBufferFull(record)
 	called := nowNanos()
-	e.AtUnixNanos, e.LoadGeneratorDelayNanos = called, called-due-in.produceBlockedTime.blockedNanosSince(due)
+	e.AtUnixNanos = called
+	e.LoadGeneratorDelayNanos = called - due - in.produceBlockedTime.blockedNanosSince(due)
 	in.journal.Append(e)
 	in.inFlightRecords.Add(1)
 	in.client.Produce(context.Background(), record, func(record *kgo.Record, err error) {
@@ -233,7 +234,9 @@ func (in *producerInstance) sendRecord(id journal.RecordID, due int64, record *k
 		}
 	})
 	if full {
-		e.Kind, e.AtUnixNanos, e.LoadGeneratorDelayNanos = journal.RecordBuffered, nowNanos(), 0
+		e.Kind = journal.RecordBuffered
+		e.AtUnixNanos = nowNanos()
+		e.LoadGeneratorDelayNanos = 0
 		in.produceBlockedTime.add(called, e.AtUnixNanos)
 		in.journal.Append(e)
 	}

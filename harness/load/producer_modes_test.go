@@ -18,7 +18,8 @@ func TestTransactionalProducerCommitsAllRecords(t *testing.T) {
 		return countEntries(entries, journal.RecordAcked) > 0 && nowNanos() > p.unixNanosAt(p.Spec.Duration)
 	})
 	f := r.shutDown()
-	sent, read := countEntries(f.Entries, journal.RecordSent), 0
+	sent := countEntries(f.Entries, journal.RecordSent)
+	read := 0
 	for _, records := range readCommittedRecords(t, c) {
 		read += len(records)
 	}

@@ -145,7 +145,8 @@ func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 			admitted[e.RecordID] = e.AtUnixNanos
 		}
 	}
-	waited, blocked := 0, &blockedTimeTracker{}
+	waited := 0
+	blocked := &blockedTimeTracker{}
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.RecordSent:
@@ -226,7 +227,8 @@ func TestShutdownFailsBufferedAndCountsUnsentRecords(t *testing.T) {
 		}
 	}
 	last := f.Entries[len(f.Entries)-1]
-	sent, failed := countEntries(f.Entries, journal.RecordSent), countEntries(f.Entries, journal.RecordFailed)
+	sent := countEntries(f.Entries, journal.RecordSent)
+	failed := countEntries(f.Entries, journal.RecordFailed)
 	if sent != 21 || failed != sent {
 		t.Errorf("%d records were handed over and %d of them failed, want 21", sent, failed)
 	}
@@ -244,7 +246,8 @@ func TestRestartedProducerSkipsMissedRecords(t *testing.T) {
   - {name: playback, topic: events, instances: 2, rate: 400/s, record_size: 100 B, client: franz-go, config: {acks: 1}}
 `)
 	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
-	p.Zero, p.Life = time.Now().Add(-time.Second), 1
+	p.Zero = time.Now().Add(-time.Second)
+	p.Life = 1
 	began := nowNanos()
 	want := map[journal.RecordID]bool{}
 	for id, at := range scheduledTimesByID(&p) {

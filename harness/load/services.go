@@ -36,7 +36,8 @@ func (r *clientRunner) runService(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("load: service %s: %w", s.Name, err)
 		}
-		in.Publish, producers = sp.publish, []*producerInstance{&sp.producerInstance}
+		in.Publish = sp.publish
+		producers = []*producerInstance{&sp.producerInstance}
 	}
 	defer closeProducersWithTimeout(producers)
 	stop, err := in.Listen(ctx)
@@ -85,7 +86,11 @@ type serviceProducer struct {
 func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer, error) {
 	spec := &r.processConfig.Spec.Producers[*s.Publishes]
 	sp := &serviceProducer{service: s, nextSequence: r.processConfig.Published, random: r.newServiceRNG("records"), sizeSamplerByCaller: []workload.SizeSampler{workload.NewSizeSampler(spec.RecordSize)}}
-	sp.clientRunner, sp.spec, sp.instanceIndex, sp.metadataProbeRecord, sp.incompressibleFraction = r, spec, r.processConfig.Member-1, &kgo.Record{}, incompressibleFractionFor(spec)
+	sp.clientRunner = r
+	sp.spec = spec
+	sp.instanceIndex = r.processConfig.Member - 1
+	sp.metadataProbeRecord = &kgo.Record{}
+	sp.incompressibleFraction = incompressibleFractionFor(spec)
 	for i := range r.processConfig.Spec.Requests {
 		sp.sizeSamplerByCaller = append(sp.sizeSamplerByCaller, workload.NewSizeSampler(r.processConfig.Spec.Requests[i].RecordSize))
 	}
@@ -100,7 +105,8 @@ func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer
 func (sp *serviceProducer) publish(from service.RequestOrigin) bool {
 	outcome := make(chan error, 1)
 	sp.mutex.Lock()
-	id, at := journal.RecordID{ProducerIndex: uint16(*sp.service.Publishes), InstanceIndex: uint16(sp.instanceIndex), SequenceNumber: sp.nextSequence}, nowNanos()
+	id := journal.RecordID{ProducerIndex: uint16(*sp.service.Publishes), InstanceIndex: uint16(sp.instanceIndex), SequenceNumber: sp.nextSequence}
+	at := nowNanos()
 	sp.nextSequence++
 	record := &kgo.Record{Topic: sp.topicName(), Partition: -1}
 	if sp.keySampler != nil {

@@ -29,10 +29,13 @@ requests: [{name: devices, to: api, rate: 10/s, arrivals: even}]
 producers: [{name: api, client: franz-go}]
 consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {auto.offset.reset: earliest}, processing: {time: 1 ms, threads: 2, calls: [store]}}]
 `)
-	c, folder := startFakeCluster(t), tempSocketDir(t)
+	c := startFakeCluster(t)
+	folder := tempSocketDir(t)
 	begin := func(role string, index int, published uint64) *inProcessClient {
 		p := newTestProcessConfig(t, spec, c, role)
-		p.Index, p.Sockets, p.Published = index, folder, published
+		p.Index = index
+		p.Sockets = folder
+		p.Published = published
 		r := startInProcessClient(t, p)
 		waitForJournal(t, p.Journal, role+" is ready", hasAtLeastEntries(1, journal.ClientReady))
 		return r
@@ -49,13 +52,15 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 		}
 	}
 	member.shutDown()
-	causes, next := map[journal.RecordID]int64{}, uint64(100)
+	causes := map[journal.RecordID]int64{}
+	next := uint64(100)
 	for _, e := range api.shutDown().Entries {
 		switch {
 		case e.Kind == journal.RecordPublishedForRequest && e.RecordID.SequenceNumber != next:
 			t.Fatalf("record %d where %d is next", e.RecordID.SequenceNumber, next)
 		case e.Kind == journal.RecordPublishedForRequest:
-			causes[e.RecordID], next = e.ScheduledAtUnixNanos, next+1
+			causes[e.RecordID] = e.ScheduledAtUnixNanos
+			next++
 		case e.Kind == journal.RecordAcked && answered[causes[e.RecordID]] < e.AtUnixNanos:
 			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.SequenceNumber)
 		}
@@ -83,7 +88,9 @@ func TestRequestsToFailingServiceExhaustRetriesOrAreDropped(t *testing.T) {
 			p.Journal = p.Sockets + "/api"
 			api := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "the service is ready", hasAtLeastEntries(1, journal.ClientReady))
-			p.Role, p.Journal, p.Zero = journal.RoleRequestGenerator, p.Sockets+"/devices", time.Now().Add(-spec.Duration)
+			p.Role = journal.RoleRequestGenerator
+			p.Journal = p.Sockets + "/devices"
+			p.Zero = time.Now().Add(-spec.Duration)
 			devices := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "all have an end", hasAtLeastEntries(4, journal.RequestCompleted))
 			ends := map[int16]int{}

@@ -27,6 +27,8 @@ func (p *ClientProcessConfig) fillShareConsumerConfig(j *containerClientConfig, 
 	}
 	if f := g.Processing.Failing; f != nil {
 		stream := rng.New(p.Seed, "group/"+g.Name, "failures")
-		j.Share.FailingShare, j.Share.FailureSeed, j.Share.RejectsFailure = f.Share, int64(stream.Uint64()), f.Then == scenario.SkipRecord
+		j.Share.FailingShare = f.Share
+		j.Share.FailureSeed = int64(stream.Uint64())
+		j.Share.RejectsFailure = f.Then == scenario.SkipRecord
 	}
 }

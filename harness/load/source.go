@@ -127,7 +127,8 @@ func SessionIDs(spec *scenario.Spec, producer int, seed uint64) [][]int32 {
 		}
 	}
 	slices.SortStableFunc(records, func(a, b record) int { return cmp.Compare(a.dueAt, b.dueAt) })
-	generator, ids := windows.NewGenerator(spec, producer, seed), make([][]int32, spec.Producers[producer].Instances)
+	generator := windows.NewGenerator(spec, producer, seed)
+	ids := make([][]int32, spec.Producers[producer].Instances)
 	for _, r := range records {
 		ids[r.instance] = append(ids[r.instance], generator.Next(sim.Time(r.dueAt)).Key)
 	}

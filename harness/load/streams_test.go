@@ -22,7 +22,8 @@ consumers:
 // Streams and a plain consumer.
 func TestStreamsRunsWithSimulatedSettings(t *testing.T) {
 	t.Parallel()
-	spec, start := specWithClients(t, streamsClients), time.Unix(1_700_000_000, 0)
+	spec := specWithClients(t, streamsClients)
+	start := time.Unix(1_700_000_000, 0)
 	for index, want := range []struct {
 		windows  javaWindowsConfig
 		settings map[string]string
@@ -57,7 +58,8 @@ func TestStreamsRunsWithSimulatedSettings(t *testing.T) {
 func TestScheduledKeysFormSessionsAcrossInstances(t *testing.T) {
 	t.Parallel()
 	spec := specWithClients(t, streamsClients)
-	timesByKey, records := map[string][]time.Duration{}, 0
+	timesByKey := map[string][]time.Duration{}
+	records := 0
 	for _, s := range newRecordSchedules(spec, 0, 1) {
 		for r, more := s.next(); more; r, more = s.next() {
 			timesByKey[string(r.key)] = append(timesByKey[string(r.key)], r.dueAt)

@@ -29,7 +29,8 @@ func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 			t.Error("somebody else's value was read")
 		}
 	}
-	a, b := EncodeRecordValue(journal.RecordID{SequenceNumber: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{SequenceNumber: 2}, 0, 100, 1)
+	a := EncodeRecordValue(journal.RecordID{SequenceNumber: 1}, 0, 100, 1)
+	b := EncodeRecordValue(journal.RecordID{SequenceNumber: 2}, 0, 100, 1)
 	if bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
@@ -54,7 +55,8 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 		{"lz4", "compression_ratio: 2, ", 0.5},
 		{"zstd", "compression_ratio: 1.25, ", 0.8},
 	} {
-		codec, want := c.codec, c.want
+		codec := c.codec
+		want := c.want
 		spec := specWithClients(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")
 		if got := spec.Producers[0].Config.CompressionRatio; got != want {
 			t.Errorf("%s: the models assume %g, this test %g", codec, got, want)
@@ -68,7 +70,9 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 				var batch []byte
 				for i := range records {
 					r := kmsg.NewRecord()
-					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
+					r.OffsetDelta = int32(i)
+					r.TimestampDelta64 = int64(i)
+					r.Length = int32(size)
 					id := journal.RecordID{ProducerIndex: 1, InstanceIndex: 2, SequenceNumber: uint64(1000 + i)}
 					r.Value = EncodeRecordValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueLengthForRecordSize(size, 0), incompressibleFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)

@@ -20,7 +20,8 @@ func (f *propertiesFile) loadAWSCredentials(options map[string]string) awsCreden
 		}
 	}
 	keys := awsCredentials{os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN")}
-	path, profile := os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), options["awsProfileName"]
+	path := os.Getenv("AWS_SHARED_CREDENTIALS_FILE")
+	profile := options["awsProfileName"]
 	if path != "" && (profile != "" || keys.accessKeyID == "") {
 		keys = parseAWSProfile(string(f.readFile(jaasConfigKey, path)), cmp.Or(profile, os.Getenv("AWS_PROFILE"), "default"))
 	} else if profile != "" {

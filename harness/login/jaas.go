@@ -35,7 +35,8 @@ func parseLoginModule(text string) (jaasLoginModule, error) {
 		case name == (jaasToken{}):
 			return m, errors.New("does not end with a semicolon; a value that contains / needs quotes")
 		}
-		equals, value := t.next(), t.next()
+		equals := t.next()
+		value := t.next()
 		if name.punctuation != 0 || equals.punctuation != '=' || value.punctuation != 0 || value == (jaasToken{}) {
 			return m, errors.New("needs NAME=VALUE options after " + last + "; a value that contains spaces, =, ; or / needs quotes")
 		}

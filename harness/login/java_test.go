@@ -76,7 +76,8 @@ func TestObsoleteTLSVersionsAreSkipped(t *testing.T) {
 		"TLSv1.1,TLSv1":         nil,
 		"TLSv1.2,TLS13,TLS14":   nil,
 	} {
-		f, config := &propertiesFile{valueBySetting: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
+		f := &propertiesFile{valueBySetting: map[string]string{"ssl.enabled.protocols": protocols}}
+		config := &tls.Config{}
 		f.setTLSVersions(config)
 		got := []uint16{config.MinVersion, config.MaxVersion}
 		if want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {

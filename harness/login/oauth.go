@@ -128,7 +128,8 @@ func cachedTokenSource(fetch oauthTokenSource) oauthTokenSource {
 		}
 		token, err := fetch(ctx)
 		if err == nil {
-			cached, fetchedAt = token, time.Now()
+			cached = token
+			fetchedAt = time.Now()
 		}
 		return token, err
 	}

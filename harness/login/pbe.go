@@ -119,7 +119,8 @@ func derivePKCS12Key(password string, salt []byte, iterations int, purpose byte,
 			carry := 1
 			for i := blockSize - 1; i >= 0; i-- {
 				carry += int(block[i]) + int(digest[i%len(digest)])
-				block[i], carry = byte(carry), carry>>8
+				block[i] = byte(carry)
+				carry = carry >> 8
 			}
 		}
 	}

@@ -24,7 +24,8 @@ type propertiesFile struct {
 func parseProperties(name string, source []byte, open func(string) ([]byte, error)) (*propertiesFile, error) {
 	f := &propertiesFile{name: name, valueBySetting: map[string]string{}, lineNumberBySetting: map[string]int{}, readReferencedFile: open}
 	err := parse.EachProperty(source, func(setting, value string, line int) {
-		f.valueBySetting[setting], f.lineNumberBySetting[setting] = value, line
+		f.valueBySetting[setting] = value
+		f.lineNumberBySetting[setting] = line
 		known, suggestion := kafkaconfig.LookupClientSetting(setting)
 		switch {
 		case known && !isSecuritySetting(setting) || isSupportedSetting(setting) || isIgnoredSetting(setting):

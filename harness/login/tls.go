@@ -43,8 +43,10 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 // loadStore loads the store configured under prefix (ssl.truststore or ssl.keystore), from a file
 // or from inline PEM. given is false if neither is set. keyPassword is nil for a truststore.
 func (f *propertiesFile) loadStore(prefix, inline string, keyPassword *string) (s certStore, given bool) {
-	location, password := prefix+".location", f.valueBySetting[prefix+".password"]
-	path, kind := f.valueBySetting[location], f.enumValue(prefix+".type", "JKS", "PKCS12", "PEM")
+	location := prefix + ".location"
+	password := f.valueBySetting[prefix+".password"]
+	path := f.valueBySetting[location]
+	kind := f.enumValue(prefix+".type", "JKS", "PKCS12", "PEM")
 	var err error
 	switch {
 	case inline != "" && (kind != "PEM" || path != ""):
@@ -77,7 +79,8 @@ func (f *propertiesFile) setTLSVersions(config *tls.Config) {
 	if f.valueBySetting[setting] == "" {
 		return
 	}
-	config.MinVersion, config.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
+	config.MinVersion = tls.VersionTLS13
+	config.MaxVersion = tls.VersionTLS12
 	for name := range strings.SplitSeq(f.valueBySetting[setting], ",") {
 		switch strings.TrimSpace(name) {
 		case "TLSv1.2":

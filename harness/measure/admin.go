@@ -91,9 +91,11 @@ func (a *admin) createTopics(ctx context.Context) error {
 func topicRequest(t *scenario.Topic, brokerIDs []int) kmsg.CreateTopicsRequestTopic {
 	r := kmsg.NewCreateTopicsRequestTopic()
 	r.Topic = t.Name
-	r.NumPartitions, r.ReplicationFactor = int32(t.Partitions), int16(t.ReplicationFactor)
+	r.NumPartitions = int32(t.Partitions)
+	r.ReplicationFactor = int16(t.ReplicationFactor)
 	if t.Assignment != nil {
-		r.NumPartitions, r.ReplicationFactor = -1, -1
+		r.NumPartitions = -1
+		r.ReplicationFactor = -1
 		for p, replicas := range t.Assignment {
 			item := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
 			item.Partition = int32(p)
@@ -105,7 +107,8 @@ func topicRequest(t *scenario.Topic, brokerIDs []int) kmsg.CreateTopicsRequestTo
 	}
 	for _, s := range t.Settings {
 		item := kmsg.NewCreateTopicsRequestTopicConfig()
-		item.Name, item.Value = s.Name, new(s.Value)
+		item.Name = s.Name
+		item.Value = new(s.Value)
 		r.Configs = append(r.Configs, item)
 	}
 	return r

@@ -31,14 +31,16 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		last, lastKnown := time.Duration(0), false
+		last := time.Duration(0)
+		lastKnown := false
 		for _, c := range metadatalog.GCPauses(log) {
 			used, known := cpuTimeAt(r.observations.UsageSamples, n.ID(), c.End)
 			if known && lastKnown && c.End.After(r.observations.ScenarioStart.Add(r.spec.Warmup)) && c.End.Before(r.observations.LoadEnd) {
 				r.hostMeasurements.GCIntervals = append(r.hostMeasurements.GCIntervals, max(0, used-last-c.Duration))
 				r.hostMeasurements.GCPauses = append(r.hostMeasurements.GCPauses, c.Duration)
 			}
-			last, lastKnown = used, known
+			last = used
+			lastKnown = known
 		}
 	}
 	return nil
@@ -71,7 +73,8 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 		return err
 	}
 	for i := range before {
-		used, elapsed := after[i].CPUTime-before[i].CPUTime, after[i].At.Sub(before[i].At)
+		used := after[i].CPUTime - before[i].CPUTime
+		elapsed := after[i].At.Sub(before[i].At)
 		r.hostMeasurements.IdleBrokerCoresUsed = append(r.hostMeasurements.IdleBrokerCoresUsed, used.Seconds()/elapsed.Seconds())
 	}
 	return nil
@@ -90,7 +93,8 @@ func (r *repetition) recordOverheadCPU() {
 		if c.TotalCPUTime == 0 || c.WallTime.Before(r.observations.ScenarioStart) || c.WallTime.After(r.observations.LoadEnd) {
 			continue
 		}
-		now, known := cpuSample{at: c.WallTime, machine: c.TotalCPUTime - c.ExternalCPUTime}, true
+		now := cpuSample{at: c.WallTime, machine: c.TotalCPUTime - c.ExternalCPUTime}
+		known := true
 		for b := range r.spec.Clusters[0].Brokers {
 			used, usedKnown := cpuTimeAt(r.observations.UsageSamples, b+1, c.WallTime)
 			now.brokers += used

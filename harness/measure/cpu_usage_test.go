@@ -39,7 +39,8 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	r := repetition{spec: &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 2)}}}}
 	r.observations.ScenarioStart, r.observations.LoadEnd = zero, zero.Add(10*time.Second)
 	for i := -2; i <= 12; i++ {
-		at, elapsed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second
+		at := zero.Add(time.Duration(i) * time.Second)
+		elapsed := time.Duration(i+2) * time.Second
 		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{WallTime: at, TotalCPUTime: time.Hour + elapsed*2, ExternalCPUTime: elapsed / 2})
 		for node := 1; node <= 2 && i < 10; node++ { // Stop sampling the brokers when the load ends at 10 s.
 			r.observations.UsageSamples = append(r.observations.UsageSamples, ledger.ResourceUsageSample{At: at, NodeID: node, CPUTime: elapsed / 2})

@@ -53,7 +53,8 @@ func (p *progressTracker) poll(clients []*client) error {
 			if t == nil {
 				t = &followedJournal{tail: journal.NewTailReader(path), groupIndex: -1}
 				if c.processConfig.Role == journal.RoleConsumer && !c.processConfig.Spec.Groups[c.processConfig.Index].IsShareGroup() {
-					t.groupIndex, t.progressEntryKind = c.processConfig.Index, progressEntryKind(&c.processConfig.Spec.Groups[c.processConfig.Index])
+					t.groupIndex = c.processConfig.Index
+					t.progressEntryKind = progressEntryKind(&c.processConfig.Spec.Groups[c.processConfig.Index])
 				}
 				p.journalsByPath[path] = t
 			}

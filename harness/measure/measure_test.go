@@ -87,7 +87,8 @@ func TestProgressTrackerFollowsJournals(t *testing.T) {
 	clients := []*client{
 		{journalPaths: []string{dir + "/producer"}}, {journalPaths: []string{dir + "/consumer-0", dir + "/consumer-1"}},
 	}
-	clients[0].processConfig.Role, clients[1].processConfig.Role = journal.RoleProducer, journal.RoleConsumer
+	clients[0].processConfig.Role = journal.RoleProducer
+	clients[1].processConfig.Role = journal.RoleConsumer
 	clients[1].processConfig.Spec = mustParseScenario(t, leaderCrashScenario)
 	write := func(path, role string, entries ...journal.Entry) {
 		w, err := journal.Create(path, journal.Header{Role: role})

@@ -61,7 +61,8 @@ func (r *repetition) crossZoneWarnings() []diag.Warning {
 // observeCrossZoneTraffic records the traffic between racks from the end of the warm-up to the end of
 // the load.
 func (r *repetition) observeCrossZoneTraffic(ctx context.Context) error {
-	c, o := r.testbed.cluster, &r.observations
+	c := r.testbed.cluster
+	o := &r.observations
 	if !c.IsCountingCrossZone() || !fault.SleepUntil(ctx, o.ScenarioStart.Add(r.spec.Warmup-counterResetHeadStart)) {
 		return nil
 	}

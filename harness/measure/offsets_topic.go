@@ -28,7 +28,8 @@ const groupMetadataKeyVersion = 2
 //   - MirrorMaker 2 keeps its workers' generations and its positions in the target cluster.
 //   - Before a failover, MirrorMaker 2 or the harness commits the group's offsets in the standby.
 func (a *admin) readUnjournaledCommits(ctx context.Context, seeds []string, commits map[int][]journal.Entry) (err error) {
-	groups, journalsGenerations := map[string]int{}, map[int]bool{}
+	groups := map[string]int{}
+	journalsGenerations := map[int]bool{}
 	for g := range a.spec.Groups {
 		switch failover, found := a.spec.FailoverOf(g); {
 		case a.isTargetOfMirror(g):
@@ -39,7 +40,8 @@ func (a *admin) readUnjournaledCommits(ctx context.Context, seeds []string, comm
 		case runsInProgram(a.spec.Groups[g].Client):
 			groups[a.groupID(g)] = g
 		case found && failover.Cluster == a.clusterIndex:
-			groups[a.groupID(g)], journalsGenerations[g] = g, true
+			groups[a.groupID(g)] = g
+			journalsGenerations[g] = true
 		}
 	}
 	if len(groups) == 0 || !a.canHostGroups() {

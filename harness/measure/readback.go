@@ -98,7 +98,8 @@ func (a *admin) listLogOffsets(ctx context.Context, r *finalLogState) error {
 			at := ledger.Partition{Topic: uint16(t), Partition: int32(p)}
 			from, _ := starts.Lookup(names[k], int32(p))
 			to, _ := ends.Lookup(names[k], int32(p))
-			r.logStartOffsets[at], r.logEndOffsets[at] = from.Offset, to.Offset
+			r.logStartOffsets[at] = from.Offset
+			r.logEndOffsets[at] = to.Offset
 		}
 	}
 	return nil

@@ -181,7 +181,8 @@ func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster
 			}
 		}
 	}
-	written, forwardCounts := 0, map[logPosition]int{}
+	written := 0
+	forwardCounts := map[logPosition]int{}
 	for at, log := range back.recordsByPartition {
 		switch l.spec.Topics[at.Topic].Name {
 		case "safe":

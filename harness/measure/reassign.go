@@ -37,7 +37,8 @@ func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitio
 		for _, p := range t.Partitions {
 			partition := fault.Partition{TopicName: *t.Topic, TopicIndex: topic, PartitionID: int(p.Partition), Leader: max(0, int(p.Leader)), Replicas: convertInts[int](p.Replicas), ISR: convertInts[int](p.ISR)}
 			if topic < 0 {
-				partition.TopicIndex, partition.ReplicationFactor = len(names)+k, len(partition.Replicas)
+				partition.TopicIndex = len(names) + k
+				partition.ReplicationFactor = len(partition.Replicas)
 			} else {
 				partition.ReplicationFactor = a.spec.Topics[topic].ReplicationFactor
 			}
@@ -105,7 +106,8 @@ func (a *admin) alterThrottledReplicas(ctx context.Context, op kadm.IncrementalO
 		}
 		if len(replicas) > 0 && (i+1 == len(partitions) || partitions[i+1].TopicName != p.TopicName) {
 			change := kadm.AlterConfig{Op: op, Name: side + ".replication.throttled.replicas", Value: new(strings.Join(replicas, ","))}
-			err, replicas = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName))), nil
+			err = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName)))
+			replicas = nil
 		}
 	}
 	return err
@@ -151,7 +153,8 @@ func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topi
 func (r *repetition) operationTimings(tasks []fault.AdminTask) (o tally.ClusterOperations) {
 	since := func(at time.Time) time.Duration { return at.Sub(r.observations.ScenarioStart) }
 	for _, t := range tasks {
-		task, list := tally.NewBrokerReplacementTask(since(t.Start)), &o.Reassignments
+		task := tally.NewBrokerReplacementTask(since(t.Start))
+		list := &o.Reassignments
 		if t.FaultIndex >= 0 {
 			task = tally.NewTaskForFault(&r.spec.Faults[t.FaultIndex])
 			if r.spec.Faults[t.FaultIndex].Move == nil {

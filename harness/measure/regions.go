@@ -135,7 +135,8 @@ func (c *linkCut) ActiveSince() (last time.Time) {
 
 // Heal restores the link in all clusters at once.
 func (c *linkCut) Heal(ctx context.Context) (time.Time, error) {
-	times, failures := make([]time.Time, len(c.faults)), make([]error, len(c.faults))
+	times := make([]time.Time, len(c.faults))
+	failures := make([]error, len(c.faults))
 	var wg bug.WaitGroup
 	for i, f := range c.faults {
 		wg.Go(func() { times[i], failures[i] = f.Heal(ctx) })
@@ -153,7 +154,9 @@ func (s *testbed) FailOver(ctx context.Context, failover *scenario.Failover) (ti
 	spec := *s.spec
 	spec.Groups = slices.Clone(spec.Groups)
 	g := &spec.Groups[failover.Group]
-	g.Cluster, g.Topics, g.Location = failover.Cluster, failover.Topics, nil
+	g.Cluster = failover.Cluster
+	g.Topics = failover.Topics
+	g.Location = nil
 	for m := range g.Members {
 		c := s.clients[fault.ClientRef{SpecIndex: failover.Group, MemberNumber: m + 1}]
 		if c.isProcessAlive() {

@@ -27,7 +27,8 @@ func shippedSource(t *testing.T, name string) string {
 
 func TestCheckRejectsWhatTwoClustersCannotRun(t *testing.T) {
 	t.Parallel()
-	messages, source := golden.NewMessages(t), shippedSource(t, "regions-failover")
+	messages := golden.NewMessages(t)
+	source := shippedSource(t, "regions-failover")
 	for _, name := range scenarios.Suites()["regions"] {
 		if err := Check(mustParseScenario(t, shippedSource(t, name))); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -57,7 +58,8 @@ func TestOneRunningClusterCannotServeAsTwoRegions(t *testing.T) {
 func TestDrainWaitsOnlyForSurvivingRegion(t *testing.T) {
 	t.Parallel()
 	const west, ledgerGroup = 1, 1
-	spec, at := mustParseScenario(t, shippedSource(t, "regions-failover")), time.Unix(1, 0)
+	spec := mustParseScenario(t, shippedSource(t, "regions-failover"))
+	at := time.Unix(1, 0)
 	for _, c := range []struct {
 		name              string
 		lostAt, stoppedAt time.Time
@@ -107,7 +109,8 @@ func TestRealFailover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	repeated, delivered := singleMetricValue(t, set, "records.duplicated.consumed{group=ledger}"), singleMetricValue(t, set, "records.delivered")
+	repeated := singleMetricValue(t, set, "records.duplicated.consumed{group=ledger}")
+	delivered := singleMetricValue(t, set, "records.delivered")
 	skipped := singleMetricValue(t, set, "records.lost.skipped")
 	if skipped != 0 || repeated == 0 || repeated > 0.75*delivered {
 		t.Errorf("of %v records, %v were skipped and %v repeated; translated offsets repeat only the latest", delivered, skipped, repeated)

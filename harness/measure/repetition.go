@@ -145,7 +145,8 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	r.logProgress("accounting for every record")
 	replication, err = ledger.Analyze(&r.observations)
 	replication.AddWarnings(r.warnings...)
-	replication.Decisions, replication.Operator = r.scalingDecisions, r.operatorLog
+	replication.Decisions = r.scalingDecisions
+	replication.Operator = r.operatorLog
 	if saveErr := r.saveRawData(); saveErr != nil {
 		err = errors.Join(err, saveErr)
 	}
@@ -270,7 +271,8 @@ func (r *repetition) runLoad(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.monitor, r.progressTracker = w, newProgressTracker()
+	r.monitor = w
+	r.progressTracker = newProgressTracker()
 	if err := r.observeShareGroupsAtStart(ctx); err != nil {
 		w.shutdown()
 		return err
@@ -308,8 +310,11 @@ func (r *repetition) runLoad(ctx context.Context) error {
 				"fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
 		}
 	}
-	r.observations.ClusterOperations, r.operatorLog = r.operationTimings(faults.AdminTasks()), faults.OperatorLog()
-	r.observations.Watermarks, r.observations.UsageSamples, r.observations.ClockSamples = w.watermarks, w.usageSamples, w.clockSamples
+	r.observations.ClusterOperations = r.operationTimings(faults.AdminTasks())
+	r.operatorLog = faults.OperatorLog()
+	r.observations.Watermarks = w.watermarks
+	r.observations.UsageSamples = w.usageSamples
+	r.observations.ClockSamples = w.clockSamples
 	return r.collectObservations(ctx, faults)
 }
 

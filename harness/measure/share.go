@@ -113,7 +113,8 @@ func (r *repetition) shareStartOffsets(ctx context.Context, group int) (map[ledg
 			watermarks[at], _ = r.monitor.latestWatermark(at)
 		}
 	}
-	id, offsets := r.testbed.groupID(group), map[ledger.Partition]int64{}
+	id := r.testbed.groupID(group)
+	offsets := map[ledger.Partition]int64{}
 	groups, err := r.testbed.kadm.DescribeShareGroupOffsets(ctx, id)
 	groups[id].Offsets.Each(func(o kadm.ShareOffset) {
 		if t := r.testbed.topicIndex(o.Topic); t >= 0 && o.Err == nil {

@@ -38,7 +38,8 @@ func TestCheckRejectsWindowsThatStreamsCannotRun(t *testing.T) {
 
 func TestImageWithoutStreamsIsRejected(t *testing.T) {
 	t.Parallel()
-	spec, found := mustParseScenario(t, streamsScenario), image.Image{JavaClientImage: "kafkasim/kafka:4.3.1"}
+	spec := mustParseScenario(t, streamsScenario)
+	found := image.Image{JavaClientImage: "kafkasim/kafka:4.3.1"}
 	if err := checkClientImage(spec, &found); err == nil || !strings.Contains(err.Error(), "make kafka-image") {
 		t.Errorf("got %v, want advice to update the image", err)
 	}

@@ -63,7 +63,8 @@ func (c *client) start() error {
 	if err != nil {
 		return fmt.Errorf("start %s: %w", c.name(), err)
 	}
-	c.process, c.stopped = process, false
+	c.process = process
+	c.stopped = false
 	c.journalPaths = append(c.journalPaths, c.processConfig.Journal)
 	return nil
 }
@@ -147,7 +148,9 @@ func (c *client) SetSlowdown(factor float64) (time.Time, error) {
 
 // addClient adds a client that has not been started.
 func (s *testbed) addClient(ctx context.Context, r *repetition, plan load.ClientProcessConfig, ref fault.ClientRef, role string) *client {
-	plan.Role, plan.Index, plan.Member = role, ref.SpecIndex, ref.MemberNumber
+	plan.Role = role
+	plan.Index = ref.SpecIndex
+	plan.Member = ref.MemberNumber
 	if role == journal.RoleConsumer {
 		plan.GroupID = s.groupID(ref.SpecIndex)
 	}
@@ -161,7 +164,8 @@ func (s *testbed) addClient(ctx context.Context, r *repetition, plan load.Client
 func (s *testbed) placeClient(c *client) {
 	plan := &c.processConfig
 	used, home := plan.Placement()
-	library, brokers := plan.ClientLibrary(), s.regions[used].cluster
+	library := plan.ClientLibrary()
+	brokers := s.regions[used].cluster
 	if library == scenario.FranzGo {
 		plan.Seeds = brokers.BootstrapServers()
 		return

@@ -50,7 +50,8 @@ type clusterMonitor struct {
 func startClusterMonitor(ctx context.Context, regions []region, loadStart time.Time) (*clusterMonitor, error) {
 	ctx, stop := context.WithCancel(ctx)
 	m := &clusterMonitor{nodes: allNodes(regions), cancel: stop}
-	m.latestWatermarks, m.latestEpochs = map[ledger.Partition]ledger.HighWatermarkReading{}, map[ledger.Partition]int32{}
+	m.latestWatermarks = map[ledger.Partition]ledger.HighWatermarkReading{}
+	m.latestEpochs = map[ledger.Partition]int32{}
 	for i := range regions {
 		if err := m.watchBrokers(ctx, &regions[i], loadStart); err != nil {
 			stop()
@@ -110,7 +111,9 @@ func (a *admin) newLatestOffsetsRequest(replicaID int32) (*kmsg.ListOffsetsReque
 		topic.Topic = a.spec.Topics[t].Name
 		for p := range a.spec.Topics[t].Partitions {
 			partition := kmsg.NewListOffsetsRequestTopicPartition()
-			partition.Partition, partition.Timestamp, partition.CurrentLeaderEpoch = int32(p), -1, -1
+			partition.Partition = int32(p)
+			partition.Timestamp = -1
+			partition.CurrentLeaderEpoch = -1
 			topic.Partitions = append(topic.Partitions, partition)
 		}
 		request.Topics = append(request.Topics, topic)

@@ -17,7 +17,8 @@ func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
 		}
 		switch c.Kind { //nolint:exhaustive // other changes do not affect a broker's state
 		case BrokerRegistered:
-			state, known = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}, true
+			state = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}
+			known = true
 		case BrokerUnregistered:
 			known = false
 		case BrokerFenced:

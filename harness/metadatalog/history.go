@@ -160,7 +160,8 @@ func (h *History) PartitionAt(at time.Time, topic string, partition int32) (Part
 		case c.Kind == TopicRemoved:
 			known = false
 		case (c.Kind == PartitionRegistered || c.Kind == PartitionChanged) && c.Partition == partition:
-			state, known = c.PartitionRegistration, true
+			state = c.PartitionRegistration
+			known = true
 		}
 	}
 	return state, known
@@ -176,13 +177,15 @@ type BrokerState struct {
 // ActiveControllerAt returns the ID of the active controller at the given time, or false before the
 // first election. A controller that has died is still returned until its successor is elected.
 func (h *History) ActiveControllerAt(at time.Time) (int32, bool) {
-	node, known := int32(0), false
+	node := int32(0)
+	known := false
 	for i := range h.Changes {
 		if h.Changes[i].At.After(at) {
 			break
 		}
 		if h.Changes[i].Kind == ControllerElected {
-			node, known = h.Changes[i].NodeID, true
+			node = h.Changes[i].NodeID
+			known = true
 		}
 	}
 	return node, known

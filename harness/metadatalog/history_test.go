@@ -106,7 +106,11 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 		"no leader left": {
 			[]taggedField{newTaggedField(0, int32ArrayField()), newTaggedField(1, int32Field(-1)), newTaggedField(6, int32ArrayField(2, 3)), newTaggedField(7, int32ArrayField(1))},
 			func(r *metadatalog.PartitionRegistration) {
-				r.Leader, r.LeaderEpoch, r.ISR, r.ELR, r.LastKnownELR = -1, 1, []int32{}, []int32{2, 3}, []int32{1}
+				r.Leader = -1
+				r.LeaderEpoch = 1
+				r.ISR = []int32{}
+				r.ELR = []int32{2, 3}
+				r.LastKnownELR = []int32{1}
 			},
 		},
 		"the leader stays by number": {
@@ -120,7 +124,10 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 		"an unclean election": {
 			[]taggedField{newTaggedField(0, int32ArrayField(3)), newTaggedField(1, int32Field(3)), newTaggedField(5, int8Field(1))},
 			func(r *metadatalog.PartitionRegistration) {
-				r.ISR, r.Leader, r.LeaderEpoch, r.IsLeaderRecovering = []int32{3}, 3, 1, true
+				r.ISR = []int32{3}
+				r.Leader = 3
+				r.LeaderEpoch = 1
+				r.IsLeaderRecovering = true
 			},
 		},
 		"recovered, and nothing else": {
@@ -137,7 +144,9 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 				newTaggedField(99, (&messageBuilder{}).compactString("what the future brings")),
 			},
 			func(r *metadatalog.PartitionRegistration) {
-				r.Replicas, r.RemovingReplicas, r.AddingReplicas = []int32{4, 1}, []int32{2}, []int32{4}
+				r.Replicas = []int32{4, 1}
+				r.RemovingReplicas = []int32{2}
+				r.AddingReplicas = []int32{4}
 			},
 		},
 	} {

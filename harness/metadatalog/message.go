@@ -37,7 +37,9 @@ const noLeaderChange int32 = -2
 // decodeMetadataRecord decodes and applies one metadata record. The caller has set c.At and c.Offset.
 func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 	r := &protocolReader{data: value}
-	frame, key, version := r.uvarint(), r.uvarint(), r.uvarint()
+	frame := r.uvarint()
+	key := r.uvarint()
+	version := r.uvarint()
 	if r.failed {
 		return errors.New("it has no envelope")
 	}
@@ -110,7 +112,8 @@ func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c Meta
 		return fmt.Errorf("it registers a partition of an unknown topic: %x", c.TopicID)
 	}
 	t.partitions[c.Partition] = s
-	c.Topic, c.PartitionRegistration = t.name, *s
+	c.Topic = t.name
+	c.PartitionRegistration = *s
 	d.addChange(c)
 	return nil
 }
@@ -187,8 +190,12 @@ func (d *decoder) clearELR(name string, c MetadataChange) {
 			if len(s.ELR) == 0 && len(s.LastKnownELR) == 0 {
 				continue
 			}
-			c.Topic, c.TopicID, c.Partition, c.PreviousRegistration = t.name, id, p, *s
-			s.ELR, s.LastKnownELR = nil, nil
+			c.Topic = t.name
+			c.TopicID = id
+			c.Partition = p
+			c.PreviousRegistration = *s
+			s.ELR = nil
+			s.LastKnownELR = nil
 			s.PartitionEpoch++
 			c.PartitionRegistration = *s
 			d.addChange(c)
@@ -231,7 +238,8 @@ func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c Metad
 // other keys are skipped.
 func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataChange) error {
 	const fencedTag, stoppingTag = 0, 1
-	fenced, stopping := int8(0), int8(0)
+	fenced := int8(0)
+	stopping := int8(0)
 	switch key {
 	case apiKeyUnregisterBroker, apiKeyFenceBroker, apiKeyUnfenceBroker, apiKeyBrokerRegistrationChange:
 		c.NodeID, c.BrokerEpoch = r.int32(), r.int64()
@@ -273,7 +281,8 @@ func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataCha
 	switch {
 	case fenced == 1 && !b.Fenced:
 		b.Fenced = true
-		c.Kind, c.InControlledShutdown = BrokerFenced, b.InControlledShutdown
+		c.Kind = BrokerFenced
+		c.InControlledShutdown = b.InControlledShutdown
 		d.addChange(c)
 	case fenced == -1 && b.Fenced:
 		b.Fenced = false

@@ -15,7 +15,8 @@ func (r *protocolReader) bytes(n int64) []byte {
 		return nil
 	}
 	if r.failed || n > int64(len(r.data)) {
-		r.failed, r.data = true, nil
+		r.failed = true
+		r.data = nil
 		return nil
 	}
 	taken := r.data[:n]
@@ -55,7 +56,8 @@ func (r *protocolReader) int64() int64 {
 func (r *protocolReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.data)
 	if n <= 0 || r.failed {
-		r.failed, r.data = true, nil
+		r.failed = true
+		r.data = nil
 		return 0
 	}
 	r.data = r.data[n:]
@@ -77,7 +79,8 @@ func (r *protocolReader) varlong() int64 {
 func (r *protocolReader) compactLength() int64 {
 	n := int64(r.uvarint()) - 1
 	if n > int64(len(r.data)) {
-		r.failed, r.data = true, nil
+		r.failed = true
+		r.data = nil
 		return -1
 	}
 	return n

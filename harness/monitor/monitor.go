@@ -112,7 +112,9 @@ func mostCompleteMetric(metrics []exporterMetric, query func(exporterMetric) (ma
 			return best, nil, err
 		}
 		if c := sampleCoverage(found); c > covered {
-			best, values, covered = m, found, c
+			best = m
+			values = found
+			covered = c
 		}
 		if covered >= minSampleCoverage {
 			break
@@ -136,7 +138,8 @@ func (p *Prometheus) queryMetric(ctx context.Context, at timeRange, m exporterMe
 // sampleCoverage returns the fraction of the queried timestamps at which at least one time series
 // has a value.
 func sampleCoverage(series map[string][]float64) float64 {
-	seen, times := map[int]bool{}, 1
+	seen := map[int]bool{}
+	times := 1
 	for _, name := range slices.Sorted(maps.Keys(series)) {
 		times = len(series[name])
 		for i, v := range series[name] {
@@ -152,9 +155,12 @@ func sampleCoverage(series map[string][]float64) float64 {
 // cluster exports, which would inflate their sum. Duplicates occur when two clusters have a topic
 // of the same name, or when two exporters monitor one cluster.
 func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange, m exporterMetric, labels string, known []string, maxSeries int) error {
-	by, quantile := m.topicOrGroupLabel, 0.99 // Use the p99 of the series count, to ignore the brief overlap when an exporter is replaced.
+	// Use the p99 of the series count, to ignore the brief overlap when an exporter is replaced.
+	by := m.topicOrGroupLabel
+	quantile := 0.99
 	if m.partitionLabels != "" {
-		by, maxSeries = by+", "+m.partitionLabels, 1
+		by = by + ", " + m.partitionLabels
+		maxSeries = 1
 	} else if maxSeries > 1 {
 		quantile = 0.5 // Use the median for per-broker series, because the cluster may briefly have had more brokers.
 	}

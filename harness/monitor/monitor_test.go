@@ -23,7 +23,8 @@ import (
 // for half an hour.
 func exporterSamplesFor24Hours(until time.Time, cluster string) string {
 	var out strings.Builder
-	written, read := 0.0, 0.0
+	written := 0.0
+	read := 0.0
 	const minutes, members, capacity = 24*60 + 10, 4, 4 / 0.002 * 60
 	for i := range minutes {
 		at := until.Add(time.Duration(i-minutes+1) * time.Minute)

@@ -20,7 +20,8 @@ type ProcessingTimeEstimate struct {
 // member count, and the number of busy members is capped at partitions. It returns false if the lag
 // never fell for long enough.
 func (h *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTimeEstimate, ok bool) {
-	lag, step := h.LagByGroup[group], h.Step/lagSamplesPerStep
+	lag := h.LagByGroup[group]
+	step := h.Step / lagSamplesPerStep
 	var estimates []float64 // estimates of one consumer's processing time per record, in seconds
 	for i := 2; i < len(lag)-1; i++ {
 		// Use only intervals in the middle of a decline in lag. Skip the interval in which the lag
@@ -30,7 +31,9 @@ func (h *History) EstimateProcessingTime(group string, topics []string, members,
 		if !(lagDrop > 0 && lag[i-2] > lag[i-1] && lag[i+1] < lag[i] && lag[i] > lagDrop) {
 			continue
 		}
-		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // Round the index up, because each record rate covers the interval that ends at its timestamp.
+		// Round the index up, because each record rate covers the interval that ends at its timestamp.
+		consumeRate := lagDrop / step.Seconds()
+		stepIndex := (i + lagSamplesPerStep - 1) / lagSamplesPerStep
 		for _, t := range topics {
 			if rate := valueAt(h.RecordRateByTopic[t], stepIndex); rate > 0 {
 				consumeRate += rate

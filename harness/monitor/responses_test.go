@@ -42,7 +42,8 @@ type mockMetric struct {
 // mockHandler returns a handler that responds to range queries for the given metrics.
 func mockHandler(metrics ...mockMetric) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		query, result := r.PostFormValue("query"), []any{}
+		query := r.PostFormValue("query")
+		result := []any{}
 		from, _ := strconv.Atoi(r.PostFormValue("start"))
 		to, _ := strconv.Atoi(r.PostFormValue("end"))
 		step, _ := strconv.Atoi(r.PostFormValue("step"))
@@ -90,8 +91,10 @@ func TestMetricNamesOfEachExporterAreRecognized(t *testing.T) {
 func TestMostCompleteMetricIsChosenAndGapsAreReported(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	late, recent := mockTrafficMetric("kafka_topic_partition_current_offset"), mockTrafficMetric("kafka_server_brokertopicmetrics_messagesin_total")
-	late.missingLastSeconds, recent.missingFirstSeconds = 1, 22*3600
+	late := mockTrafficMetric("kafka_topic_partition_current_offset")
+	recent := mockTrafficMetric("kafka_server_brokertopicmetrics_messagesin_total")
+	late.missingLastSeconds = 1
+	recent.missingFirstSeconds = 22 * 3600
 
 	// The broker's messagesin_total metric is normally preferred, but here it has only two hours of
 	// samples, so the partition offset metric must be used.

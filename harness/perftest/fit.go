@@ -59,7 +59,8 @@ func Fit(ctx context.Context, spec *scenario.Spec, measured Summary) (*Calibrati
 		c.scenarioLoad += p.Rate.PeakWithoutBursts() * float64(p.RecordSize.Mean)
 	}
 	c.Hardware = *c.test.Clusters[0].Brokers[0].Hardware
-	c.Hardware.WriteStall, c.Hardware.IsCalibrated = scenario.Latency{}, true
+	c.Hardware.WriteStall = scenario.Latency{}
+	c.Hardware.IsCalibrated = true
 	if err := c.simulate(ctx, c.tailDuration()); err != nil {
 		return nil, err
 	}
@@ -76,14 +77,24 @@ func Fit(ctx context.Context, spec *scenario.Spec, measured Summary) (*Calibrati
 // testScenario returns a scenario in which only the test's producer uses the cluster.
 func testScenario(spec *scenario.Spec, measured Summary) *scenario.Spec {
 	first := &spec.Producers[0]
-	topic, config := spec.Topics[first.Topic], first.Config
+	topic := spec.Topics[first.Topic]
+	config := first.Config
 	if first.Client != scenario.Java {
 		config = kafkaconfig.DefaultJavaProducerConfig()
-		config.Acks, config.Idempotence, config.Linger, config.TLS = first.Config.Acks, first.Config.Idempotence, first.Config.Linger, first.Config.TLS
+		config.Acks = first.Config.Acks
+		config.Idempotence = first.Config.Idempotence
+		config.Linger = first.Config.Linger
+		config.TLS = first.Config.TLS
 	}
-	config.Transactional, config.Quota = false, scenario.Quota{}
-	cluster, size := spec.Clusters[topic.Cluster], cmp.Or(measured.RecordSize, first.RecordSize.Mean)
-	cluster.Brokers, cluster.Added, cluster.Operator, cluster.FullLogs, topic.Cluster = cluster.InitialBrokers(), 0, nil, false, 0
+	config.Transactional = false
+	config.Quota = scenario.Quota{}
+	cluster := spec.Clusters[topic.Cluster]
+	size := cmp.Or(measured.RecordSize, first.RecordSize.Mean)
+	cluster.Brokers = cluster.InitialBrokers()
+	cluster.Added = 0
+	cluster.Operator = nil
+	cluster.FullLogs = false
+	topic.Cluster = 0
 	return &scenario.Spec{
 		Name: spec.Name, Source: spec.Source, Warmup: time.Second, Drain: 10 * time.Second, Replications: 1, Seed: spec.Seed,
 		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic},
@@ -120,11 +131,14 @@ func (c *Calibration) simulate(ctx context.Context, duration time.Duration) erro
 }
 
 func (c *Calibration) fitMedian(ctx context.Context) error {
-	base, h, want := c.Hardware, &c.Hardware, c.Measured.Latency.P50
+	base := c.Hardware
+	h := &c.Hardware
+	want := c.Measured.Latency.P50
 	err := bisect(1.0/maxDelayFactor, maxDelayFactor, want, func(factor float64) (time.Duration, error) {
 		// A longer round trip would also lower the throughput of replication, which the test does not
 		// measure. Beyond the published range of round trips, the time is added in the client instead.
-		network, client := min(factor, maxRoundTripFactor), time.Duration(max(0, factor-maxRoundTripFactor)*float64(time.Millisecond))
+		network := min(factor, maxRoundTripFactor)
+		client := time.Duration(max(0, factor-maxRoundTripFactor) * float64(time.Millisecond))
 		h.RTTSameRack, h.RTTCrossRack, h.Wakeup = scaled(base.RTTSameRack, network), scaled(base.RTTCrossRack, network), scaled(base.Wakeup, network)
 		h.ClientDelay = scaled(scenario.Latency{Median: base.ClientDelay.Median + client, P99: base.ClientDelay.P99 + client}, 1)
 		err := c.simulate(ctx, c.tailDuration()/8)

@@ -130,7 +130,9 @@ func TestCalibratedTailOfFlowModelMatchesLongBatchRunForAnySeed(t *testing.T) {
 	spec := testedCluster(t)
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.WriteStall = scenario.Latency{Median: 50 * time.Millisecond, P99: 400 * time.Millisecond}
-	spec.Duration, spec.Replications, spec.Producers[0].Arrivals = 15*time.Minute, 1, scenario.EvenlySpacedArrivals
+	spec.Duration = 15 * time.Minute
+	spec.Replications = 1
+	spec.Producers[0].Arrivals = scenario.EvenlySpacedArrivals
 	p99 := func(model string) float64 {
 		set, err := models.Simulate(t.Context(), spec.WithHardware(&h), models.Options{Plane: model, Workers: 1})
 		if err != nil {

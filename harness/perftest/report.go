@@ -47,7 +47,8 @@ func (c *Calibration) Describe() string {
 }
 
 func (c *Calibration) describeSettings() string {
-	config, acks := &c.test.Producers[0].Config, "1"
+	config := &c.test.Producers[0].Config
+	acks := "1"
 	if config.Acks == scenario.AcksAll {
 		acks = "all"
 	}

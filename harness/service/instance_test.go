@@ -82,7 +82,8 @@ func TestServiceTimesFollowLognormalDistribution(t *testing.T) {
 	const draws = 100_000
 	in := Instance{Rand: rng.New(1, "test", "times")}
 	dist := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
-	median, tail := 0, 0
+	median := 0
+	tail := 0
 	for range draws {
 		nanos, _ := in.sampleProcessingTimeAndError(&dist)
 		if nanos > float64(dist.Time) {

@@ -45,11 +45,14 @@ func (g *generator) addFault(d *draft, kind scenario.FaultKind) {
 	seconds := pick(g, 3, 6, 12, 12, 18)
 	switch {
 	case kind == scenario.RollingRestart: // Its duration applies to each process, and each needs about 9 s to return.
-		entries, seconds = append(entries, "duration: 1 s"), 24
+		entries = append(entries, "duration: 1 s")
+		seconds = 24
 	case g.random.Bernoulli(0.9): // Otherwise the fault is permanent, as some kinds must be.
 		entries = append(entries, fmt.Sprintf("duration: %d s", seconds))
 	}
-	d.faults, d.lastFaultAt, d.lastFaultEnd = append(d.faults, mapOf(entries...)), at, max(d.lastFaultEnd, at+seconds)
+	d.faults = append(d.faults, mapOf(entries...))
+	d.lastFaultAt = at
+	d.lastFaultEnd = max(d.lastFaultEnd, at+seconds)
 }
 
 // target returns the entry for one of the targets that a fault allows, or "". Two in five faults that can have two

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -55,7 +55,8 @@ type generator struct {
 
 // complete adds a workload with random clients, and a fault of each kind.
 func (g *generator) complete(d draft, kinds []scenario.FaultKind) (draft, error) {
-	producer, consumer := g.client(), g.client()
+	producer := g.client()
+	consumer := g.client()
 	d, err := g.drawUntilAccepted(d, func(d *draft) { g.addWorkload(d, producer, consumer, kinds) })
 	for i := 0; i < len(kinds) && err == nil; i++ {
 		d, err = g.drawUntilAccepted(d, func(d *draft) { g.addFault(d, kinds[i]) })

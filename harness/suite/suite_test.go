@@ -65,7 +65,8 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestDrawFollowsTheCheck")
 	t.Parallel()
 	const count = 200
-	seen, total := map[string]int{}, time.Duration(0)
+	seen := map[string]int{}
+	total := time.Duration(0)
 	for number := 1; number <= count; number++ {
 		spec := mustDraw(t, 1, number, checkVerifiable)
 		if err := checkVerifiable(spec); err != nil || len(spec.Faults) < 1 || len(spec.Faults) > 2 {
@@ -106,7 +107,9 @@ func TestScenarioDependsOnlyOnSeedAndNumber(t *testing.T) {
 	t.Parallel()
 	draw := func(seed uint64, number int) *scenario.Spec {
 		spec := mustDraw(t, seed, number, checkVerifiable)
-		spec.Name, spec.Seed, spec.SHA256 = "", 0, ""
+		spec.Name = ""
+		spec.Seed = 0
+		spec.SHA256 = ""
 		return spec
 	}
 	first, otherNumber, otherSeed, again := draw(7, 3), draw(7, 4), draw(8, 3), draw(7, 3)

@@ -101,7 +101,8 @@ func (g *generator) producer(w *workload, client string) string {
 
 // group returns a group whose members together are busy for at most 30 % of the time.
 func (g *generator) group(w *workload, client string, members int) string {
-	protocol, mode := "", pick(g, "", "", "", "commit: after_each_poll", "commit: before_processing", "delivery: at_most_once", "delivery: at_least_once")
+	protocol := ""
+	mode := pick(g, "", "", "", "commit: after_each_poll", "commit: before_processing", "delivery: at_most_once", "delivery: at_least_once")
 	settings := []string{g.sometimes(0.5, "auto.offset.reset: earliest"), g.sometimes(0.3, "isolation.level: read_committed")}
 	if w.protocol != "" {
 		protocol = "protocol: " + w.protocol
@@ -116,7 +117,8 @@ func (g *generator) group(w *workload, client string, members int) string {
 	case w.isForwarding:
 		mode = "forward: output" + g.sometimes(0.5, ", delivery: exactly_once")
 	case w.protocol == "share":
-		mode, settings = "", nil
+		mode = ""
+		settings = nil
 	}
 	processing := []string{fmt.Sprintf("time: %g ms", float64(pick(g, 20, 100, 300))/float64(w.rate)), g.sometimes(0.3, "distribution: exponential")}
 	if w.callsService {

@@ -58,7 +58,8 @@ func TestModelsAgree(t *testing.T) {
 
 func compareModels(t *testing.T, file string, seed int) {
 	t.Helper()
-	text, cache := generate(t, file, seed, true), new(models.Cache)
+	text := generate(t, file, seed, true)
+	cache := new(models.Cache)
 	t.Log(text)
 	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
 	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
@@ -132,7 +133,8 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 		}
 	}
 	for _, q := range quantities {
-		f, variance := figure{name: q.name, negligibleBelow: q.negligibleBelow}, 0.0
+		f := figure{name: q.name, negligibleBelow: q.negligibleBelow}
+		variance := 0.0
 		f.control = stat.Mean(sumPerRun(control, q.statistic, q.metrics...), nil)
 		for _, model := range []struct {
 			set  *result.Set

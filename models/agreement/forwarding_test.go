@@ -81,7 +81,8 @@ func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			b, f := sumOf(&exact, c.figure), sumOf(&approximate, c.figure)
+			b := sumOf(&exact, c.figure)
+			f := sumOf(&approximate, c.figure)
 			if !(c.low <= min(b, f) && max(b, f) <= c.high) {
 				t.Errorf("%s is %g in the batch model and %g in the flow model, want %g to %g", c.figure, b, f, c.low, c.high)
 			}

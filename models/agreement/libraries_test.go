@@ -119,7 +119,8 @@ topics:
   - {name: a, partitions: 1, replication_factor: 1, assignment: [[2]]}
   - {name: b, partitions: 2, replication_factor: 2, assignment: [[1, 2], [2, 3]]}
 `
-	noneFail, noneWait := bound{metricname.RecordsLostExpired, 0, 0}, bound{metricname.RecordsInFlightAtEnd, 0, 0}
+	noneFail := bound{metricname.RecordsLostExpired, 0, 0}
+	noneWait := bound{metricname.RecordsInFlightAtEnd, 0, 0}
 	for _, library := range kafkaconfig.ClientLibraries() {
 		check := func(feature, text string, bounds ...bound) {
 			checkBothModels(t, library.Name()+"/"+feature, cluster+strings.ReplaceAll(text, "LIBRARY", library.Name()), bounds...)

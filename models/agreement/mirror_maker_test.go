@@ -24,7 +24,8 @@ func TestModelsRestartTasksOfLostMirrorMakerWorker(t *testing.T) {
 		return figureRanges{"lag.time{group=mm2}": {seconds - 3, seconds + 5 + 1}, "records.in_flight_at_end": around(0, 0), lostOnPath: around(0, 0)}
 	}
 	const crash, stop = "{at: 20 s, kind: consumer_crash, target: ", "{at: 20 s, kind: consumer_stop, target: "
-	readerInWest, cache := []string{"ledger, cluster: east", "ledger, cluster: west"}, new(impact.Cache)
+	readerInWest := []string{"ledger, cluster: east", "ledger, cluster: west"}
+	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{"only worker", crash + "member 1 of mm2, duration: 1 s}", workers("1", "70000"), lag(10)},
 		{"short delay", crash + "member 1 of mm2}", workers("2", "8000"), lag(18)},

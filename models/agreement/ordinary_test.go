@@ -42,7 +42,8 @@ func TestOrdinaryScenarios(t *testing.T) {
 // checkAgreement fails if a scenario breaks a rule, or if the models differ in too many scenarios.
 func checkAgreement(t *testing.T, all []namedScenario, compare func(*testing.T, ordinary.Scenario) (differences, broken []string)) {
 	t.Helper()
-	compared, differing := 0, 0
+	compared := 0
+	differing := 0
 	for _, x := range all {
 		t.Run(x.name, func(t *testing.T) {
 			differences, broken := compare(t, x.Scenario)

@@ -87,7 +87,8 @@ func TestOutboxDelaysRecordsInsteadOfLosingThem(t *testing.T) {
 				t.Parallel()
 				set := simulateOutbox(t, model, fmt.Sprintf(outboxScenario, c.keys, c.faults))
 				// One record may be in the client at the moment of a crash.
-				delivered, inFlight := set.MeanOrZero("records.delivered"), set.MeanOrZero("records.in_flight_at_end")
+				delivered := set.MeanOrZero("records.delivered")
+				inFlight := set.MeanOrZero("records.in_flight_at_end")
 				if !(delivered+inFlight == 4000 && math.Abs(inFlight-c.inFlight) <= 1) {
 					t.Errorf("%g records are delivered and %g in flight, want 4,000 in all and %g in flight", delivered, inFlight, c.inFlight)
 				}
@@ -137,7 +138,8 @@ consumers:
 faults: [{at: 1 min, kind: machine_loss, target: cluster east}]
 `)
 			// A mirror that keeps up is less than a second behind.
-			missing, delivered := set.MeanOrZero("rpo.records"), set.MeanOrZero("records.delivered")
+			missing := set.MeanOrZero("rpo.records")
+			delivered := set.MeanOrZero("records.delivered")
 			if !(missing < 100 && delivered > 11_900) {
 				t.Errorf("the standby lacks %g records and %g are delivered, want less than 100 and nearly 12,000", missing, delivered)
 			}

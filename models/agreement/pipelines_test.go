@@ -113,7 +113,8 @@ func (s *pipelineStudy) compare() (differences, broken []string) {
 	}
 	sampler := impact.NewSampler(s.spec, impact.Options{SamplesPerIncident: screeningRuns, Workers: 1, Cache: new(impact.Cache)})
 	flowModel := flow.New(s.spec)
-	batchRunner, flowRunner := model.NewRunner(), flowModel.NewRunner(sampler)
+	batchRunner := model.NewRunner()
+	flowRunner := flowModel.NewRunner(sampler)
 	check := func(run result.Replication, err error) result.Replication {
 		if err != nil {
 			s.t.Fatal(err)
@@ -163,7 +164,8 @@ func (s *pipelineStudy) differences(approximations []result.Approximation) (foun
 func unconservedRuns(model string, runs []result.Replication) (messages []string) {
 	outcomes := append(result.LostRecordMetricNames(), "records.delivered", "records.in_flight_at_end")
 	for i := range runs {
-		generated, accounted := sumOf(&runs[i], "records.generated"), sumOf(&runs[i], outcomes...)
+		generated := sumOf(&runs[i], "records.generated")
+		accounted := sumOf(&runs[i], outcomes...)
 		if generated == 0 || generated != accounted {
 			messages = append(messages, fmt.Sprintf("run %d of the %s model has %.0f records, but %.0f have an outcome", i, model, generated, accounted))
 		}

@@ -13,9 +13,11 @@ func TestModelsFollowRecordsToOtherTopics(t *testing.T) {
 	topic := func(name, cluster string) string {
 		return "  - {name: " + name + ", cluster: " + cluster + ", partitions: 2, replication_factor: 3}\n"
 	}
-	noStandby, noMirror := []string{",\n      standby: {topic: t, after: 20 s}", ""}, []string{"  - {group: mm2", "# "}
+	noStandby := []string{",\n      standby: {topic: t, after: 20 s}", ""}
+	noMirror := []string{"  - {group: mm2", "# "}
 	noLink := []string{"links:", "#", "location: east, ", ""}
-	none, cache := around(0, 0), new(impact.Cache)
+	none := around(0, 0)
+	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{
 			"chain of evacuations",

@@ -47,7 +47,8 @@ func (s *study) brokenRules() (messages []string) {
 func (s *study) checkTopicConservation(r report, spec *scenario.Spec, set *result.Set) {
 	outcomes := append(result.LostRecordMetricNames(), "records.delivered", "records.in_flight_at_end")
 	for t, l := range topicLabels(spec) {
-		generated, accounted := s.perRun(set, l, "records.generated"), s.perRun(set, l, outcomes...)
+		generated := s.perRun(set, l, "records.generated")
+		accounted := s.perRun(set, l, outcomes...)
 		// Arrivals are a Poisson process, and six standard deviations are exceeded once in 10⁸ runs.
 		want := offeredRecords(spec, t)
 		for run := range generated {
@@ -116,7 +117,8 @@ func (s *study) checkGroupConservation(r report, spec *scenario.Spec, set *resul
 		// A delivered record also counts as lag until its whole poll is processed.
 		lag, sampledAt := s.lastSample(set, "lag.records"+l, spec.Duration+spec.Drain)
 		processedSince := capacity * (1 - float64(sampledAt)/float64(spec.Duration+spec.Drain))
-		repeated, undelivered := slices.Max(s.perRun(set, l, "records.duplicated.consumed")), 0.0
+		repeated := slices.Max(s.perRun(set, l, "records.duplicated.consumed"))
+		undelivered := 0.0
 		for _, t := range g.Topics {
 			undelivered += slices.Max(s.perRun(set, topics[t], "records.in_flight_at_end", "records.lost.skipped"))
 		}
@@ -171,7 +173,8 @@ func (s *study) checkRecovery(r report, spec *scenario.Spec, set, healthy *resul
 	peaks := slices.DeleteFunc(headlineFigures(spec), func(f headlineFigure) bool { return !f.isPeak })
 	grownPeaks := func(short, long *result.Set) (messages []string) {
 		for _, f := range peaks {
-			before, after := slices.Max(s.perRun(short, f.label, f.metrics...)), s.perRun(long, f.label, f.metrics...)[0]
+			before := slices.Max(s.perRun(short, f.label, f.metrics...))
+			after := s.perRun(long, f.label, f.metrics...)[0]
 			if after > 1.2*before+normal(&f) {
 				messages = append(messages, fmt.Sprintf("%s%s grows from %.4g to %.4g", f.name, f.label, before, after))
 			}

@@ -36,7 +36,8 @@ const (
 func TestModelsCountEachRecordOnceInTheRPO(t *testing.T) {
 	effort.SkipIfShort(t)
 	const outputMirrorStops = "{at: 70 s, kind: consumer_stop, target: members of mm2-out}, "
-	pipeline, cache := slices.Concat(withTopics(outInEast, outInWest), withSettle(mirrorOfOut)), new(impact.Cache)
+	pipeline := slices.Concat(withTopics(outInEast, outInWest), withSettle(mirrorOfOut))
+	cache := new(impact.Cache)
 	failovers := eastIsLost + failoverOf("settle", "earliest") + failoverOf("ledger", "earliest")
 	for _, c := range []standbyCase{
 		// The records from 60 s to 70 s are in west's out.
@@ -66,7 +67,8 @@ func TestModelsCountEachRecordOnceInTheRPO(t *testing.T) {
 
 func TestModelsFailOverForwardingGroup(t *testing.T) {
 	effort.SkipIfShort(t)
-	none, cache := around(0, 0), new(impact.Cache)
+	none := around(0, 0)
+	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		// mm2 copies t and u to one topic. settle writes all 20,000 records again, which replaces its 6,000 unmirrored ones.
 		{
@@ -116,7 +118,9 @@ func TestModelsRepeatOutboxAfterAFailover(t *testing.T) {
 	if checkpointAt > 90 {
 		t.Fatalf("the checkpoint at %g s leaves too few records to repeat", checkpointAt)
 	}
-	none, repeated, cache := [2]float64{0, 5}, around(100*(100-checkpointAt), 20), new(impact.Cache)
+	none := [2]float64{0, 5}
+	repeated := around(100*(100-checkpointAt), 20)
+	cache := new(impact.Cache)
 	noMirror := append([]string{"  - {group: mm2", "# "}, outbox...)
 	const produced = "records.duplicated.produced"
 	for _, c := range []standbyCase{
@@ -149,7 +153,9 @@ func TestModelsRepeatOutboxThroughAPipelineAfterAFailover(t *testing.T) {
 			eastIsLost + failoverOf("ledger", "earliest") +
 			"{at: 100 s, kind: group_switch, target: members of settle, offsets: " + offsets + ", duration: 30 s}"
 	}
-	pipeline, none, cache := exactlyOncePipeline(mirrorOfOut, outInEast, outInWest), around(0, 0), new(impact.Cache)
+	pipeline := exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)
+	none := around(0, 0)
+	cache := new(impact.Cache)
 	pipeline[1] += " checkpoint_interval: 1 h,"
 	for _, c := range []standbyCase{
 		{"repeats are processed", faults("earliest"), pipeline, figureRanges{
@@ -184,7 +190,9 @@ func TestModelsLimitTheRPOOfAPlannedMoveToItsRecords(t *testing.T) {
 		"duration: 200 s", "duration: 20 s", "drain: 130 s", "drain: 10 s", "100/s", "1000/s")
 	// The records of the last few milliseconds reach t after settle has stopped. If more follow, the flow model's members
 	// process them for another step of 50 ms.
-	inFlight, withBacklog, cache := [2]float64{1, 15}, [2]float64{1950, 2015}, new(impact.Cache)
+	inFlight := [2]float64{1, 15}
+	withBacklog := [2]float64{1950, 2015}
+	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{"together", faults("5 s"), pipeline, figureRanges{
 			"rpo.records": inFlight, "records.lost.skipped": inFlight, lostOnPath: inFlight, "rpo.time": {0.0005, 0.015},

@@ -158,8 +158,12 @@ func rereadAfterCheckpoint(t *testing.T, lastAt time.Duration, isMirrorRunning b
 // The members resume after 50 s, and join within 5 s. About 10 records are on their way to west at any time.
 func TestModelsFailOverGroup(t *testing.T) {
 	effort.SkipIfShort(t)
-	rto, none, inTransit, reread := [2]float64{50, 55}, around(0, 0), [2]float64{0, 20}, rereadAfterCheckpoint(t, 100*time.Second, true)
-	noStandby, noMirror := []string{",\n      standby: {topic: t, after: 20 s}", ""}, []string{"  - {group: mm2", "# "}
+	rto := [2]float64{50, 55}
+	none := around(0, 0)
+	inTransit := [2]float64{0, 20}
+	reread := rereadAfterCheckpoint(t, 100*time.Second, true)
+	noStandby := []string{",\n      standby: {topic: t, after: 20 s}", ""}
+	noMirror := []string{"  - {group: mm2", "# "}
 	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{"translated", eastIsLost + failoverOf("ledger", "translated"), nil, figureRanges{
@@ -202,7 +206,8 @@ func TestModelsFailOverGroup(t *testing.T) {
 func TestModelsFailOverProducer(t *testing.T) {
 	effort.SkipIfShort(t)
 	const brokersDown = "{at: 50 s, kind: broker_crash, target: cluster east, duration: 40 s}"
-	none, cache := around(0, 0), new(impact.Cache)
+	none := around(0, 0)
+	cache := new(impact.Cache)
 	withOutbox := []string{"name: relay,", "name: relay, source: outbox,"}
 	noGroups := []string{"consumers:", "", "  - {group", "# "}
 	readerInWest := []string{"ledger, cluster: east", "ledger, cluster: west"}
@@ -260,7 +265,8 @@ producers:`,
       config: {isolation.level: read_committed}, forward: {topic: out, cluster: west}}
   - {group: ledger, cluster: east, topics: [out], config: {isolation.level: read_committed},`,
 	}
-	none, cache := around(0, 0), new(impact.Cache)
+	none := around(0, 0)
+	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		// Only ledger's topic is mirrored, so settle starts with what the relay has sent to the standby.
 		{

@@ -112,9 +112,13 @@ func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 // updateAutoscalerInput collects the autoscaler's inputs: the offsets that an admin client would see and the
 // metrics that the members report.
 func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
-	v, g := &s.autoscalerInput, &w.topology.spec.Groups[s.groupIndex]
-	v.RequestedMembers, v.ReadyMembers = g.PodCountForConsumers(s.desiredMemberCount), 0
-	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
+	v := &s.autoscalerInput
+	g := &w.topology.spec.Groups[s.groupIndex]
+	v.RequestedMembers = g.PodCountForConsumers(s.desiredMemberCount)
+	v.ReadyMembers = 0
+	v.ProcessedRecordsPerSecond = 0
+	v.Utilization = 0
+	v.CPUUtilization = 0
 	_, v.OldestRecordAge = w.cluster.currentLag(now, s.groupIndex)
 	s.collectOffsets(w)
 	var done processingTotals
@@ -137,7 +141,8 @@ func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
 		computing := float64(done.cpuTime-s.totalsAtLastEvaluation.cpuTime) / float64(uptime) / float64(max(1, g.Processing.Threads))
 		v.CPUUtilization = g.Autoscaler.CPUUsage(v.Utilization, min(1, max(0, computing)))
 	}
-	s.lastEvaluationAt, s.totalsAtLastEvaluation = now, done
+	s.lastEvaluationAt = now
+	s.totalsAtLastEvaluation = done
 }
 
 // collectOffsets gathers the offsets that brokers report for the group. Leaderless partitions are

@@ -87,7 +87,8 @@ func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event),
 	return s.runWithHooks(0, func(w *world, _ *sim.Event) {
 		group := &w.cluster.consumers.scalerByGroup[0]
 		if !installed {
-			installed, group.autoscaler = true, x
+			installed = true
+			group.autoscaler = x
 			group.scheduleNextEvaluation(w)
 		}
 	}, onEvent), x

@@ -91,7 +91,9 @@ func BenchmarkCostPerRequest(b *testing.B) {
 				for range count {
 					bare.step()
 				}
-				modelTime, bareTime, events = modelTime+middle.Sub(begin), bareTime+time.Since(middle), events+count
+				modelTime += middle.Sub(begin)
+				bareTime += time.Since(middle)
+				events += count
 			}
 			b.ReportMetric(0, "ns/op") // It would include the bare engine.
 			b.ReportMetric(float64(modelTime)/float64(b.N), "ns/request")

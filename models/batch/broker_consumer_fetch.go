@@ -85,14 +85,16 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 	}
 	switch p.fromOffset {
 	case positionEarliest:
-		p.fromOffset, p.toOffset = rep.log.startOffset, 1
+		p.fromOffset = rep.log.startOffset
+		p.toOffset = 1
 		return
 	case positionLatest:
 		if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
 			p.errorCode = fetchUnknownEpoch // This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
 			return
 		}
-		p.fromOffset, p.toOffset = s.cluster.readableEndOffset(rep, config), 1
+		p.fromOffset = s.cluster.readableEndOffset(rep, config)
+		p.toOffset = 1
 		return
 	case positionAtTimestamp, positionAtAgeBeforeNewest:
 		s.findOffsetByTimestamp(rep, p)
@@ -101,9 +103,13 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
-		p.errorCode, p.lastFetchedEpoch, p.fromOffset = fetchDiverging, d.Epoch, min(d.EndOffset, p.fromOffset)
+		p.errorCode = fetchDiverging
+		p.lastFetchedEpoch = d.Epoch
+		p.fromOffset = min(d.EndOffset, p.fromOffset)
 	case replication.FetchOutOfRange:
-		p.errorCode, p.toOffset, p.highWatermark = fetchOutOfRange, rep.log.endOffset, rep.log.startOffset
+		p.errorCode = fetchOutOfRange
+		p.toOffset = rep.log.endOffset
+		p.highWatermark = rep.log.startOffset
 	case replication.FetchInRange:
 	}
 }
@@ -119,7 +125,8 @@ func (s *servers) leaderForFetch(p *partitionData, b int) *replica {
 	if epoch == replication.NoEpoch && r >= 0 {
 		epoch = s.cluster.replicas[r].leaderEpoch
 	}
-	p.errorCode, p.toOffset = s.leadershipError(r, epoch), 0
+	p.errorCode = s.leadershipError(r, epoch)
+	p.toOffset = 0
 	if p.errorCode == fetchNotLeader && (p.isFollowerRead || p.acceptsFollower) {
 		p.errorCode = s.followerReadError(r, p)
 	}
@@ -135,7 +142,8 @@ func (s *servers) leaderForFetch(p *partitionData, b int) *replica {
 // readableBytes returns the number of bytes that a fetch could read from one partition.
 func (s *servers) readableBytes(p *partitionData, b int, config *scenario.ConsumerConfig) int64 {
 	rep := &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, b)]
-	end, limit := s.cluster.readableEndOffset(rep, config), int64(config.PartitionFetchMax)
+	end := s.cluster.readableEndOffset(rep, config)
+	limit := int64(config.PartitionFetchMax)
 	if p.fromOffset >= end {
 		return 0
 	}
@@ -247,7 +255,8 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 		s.respondToShareRequest(now, id)
 		return
 	}
-	config, client := &member.config.Config, s.cluster.quotas.groups[member.groupIndex]
+	config := &member.config.Config
+	client := s.cluster.quotas.groups[member.groupIndex]
 	bytes := 60 + 40*int64(len(m.partitions))
 	src := &member.fetchStateByBroker[m.to]
 	s.fetchSessionRanks.sortIntoSessionOrder(m.partitions, src.sessionPartitionOrder, len(s.topology.partitions))
@@ -269,7 +278,8 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 			ready = max(ready, s.loadBatchesForConsumer(now, m.from, &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))], m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 		}
 	}
-	loadedAt, ready := ready, s.awaitRemoteReads(m, ready)
+	loadedAt := ready
+	ready = s.awaitRemoteReads(m, ready)
 	if path := s.net.pathOfFetch(m); path != nil {
 		path.isBehind = full || partialBytes > 0
 		path.noteRead(now, loadedAt, ready)
@@ -298,7 +308,9 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 			continue
 		}
 		if p.fromOffset < rep.log.startOffset { // Retention has deleted the requested offset while the fetch was delayed.
-			p.errorCode, p.toOffset, p.highWatermark = fetchOutOfRange, rep.log.endOffset, rep.log.startOffset
+			p.errorCode = fetchOutOfRange
+			p.toOffset = rep.log.endOffset
+			p.highWatermark = rep.log.startOffset
 			continue
 		}
 		p.highWatermark = rep.leaderState.HW
@@ -306,14 +318,17 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 		p.logPosition = rep.log.positionOf(p.fromOffset, p.logPosition)
 		end := s.cluster.readableEndOffset(rep, config)
 		if p.fromOffset < rep.log.tiers.localStart {
-			end, full = min(end, s.readRemoteSegment(rep, p.fromOffset, min(int64(config.PartitionFetchMax), limit-total-partialBytes))), true
+			end = min(end, s.readRemoteSegment(rep, p.fromOffset, min(int64(config.PartitionFetchMax), limit-total-partialBytes)))
+			full = true
 		}
 		if p.fromOffset >= end {
 			continue
 		}
 		bytes, left := s.fillPartitionData(m, p, rep, end, int64(config.PartitionFetchMax), limit-total-partialBytes, total == 0)
-		partialBytes, total = partialBytes+max(0, min(left, limit-total-bytes-partialBytes)), total+bytes
-		p.endEntryIndex, full = int32(len(m.logEntries)), full || bytes == 0
+		partialBytes += max(0, min(left, limit-total-bytes-partialBytes))
+		total += bytes
+		p.endEntryIndex = int32(len(m.logEntries))
+		full = full || bytes == 0
 	}
 	return total, partialBytes, full
 }
@@ -344,7 +359,9 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 // follows another one finds the data cached, on the assumption that all logs of a broker are read
 // at the same pace.
 func (s *servers) loadBatchesIntoMemory(now sim.Time, rep *replica, batches []logEntry) (ready sim.Time, diskBytes int64) {
-	b, log, uncachedBytes := int(rep.broker), &rep.log, int64(0)
+	b := int(rep.broker)
+	log := &rep.log
+	uncachedBytes := int64(0)
 	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition) && batches[i].baseOffset >= log.tiers.localStart; i++ {
 		at := batches[i].diskBytePosition
 		if at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
@@ -361,7 +378,8 @@ func (s *servers) loadBatchesIntoMemory(now sim.Time, rep *replica, batches []lo
 // loadBatchesForConsumer calls loadBatchesIntoMemory, and counts its disk reads toward the broker's next
 // write stall.
 func (s *servers) loadBatchesForConsumer(now sim.Time, client nodeID, rep *replica, batches []logEntry) sim.Time {
-	m, b := &s.net.machines, int(rep.broker)
+	m := &s.net.machines
+	b := int(rep.broker)
 	ready, bytes := s.loadBatchesIntoMemory(now, rep, batches)
 	if bytes > 0 {
 		s.net.usage.ofClient(rep.broker, client).diskBytes += bytes
@@ -393,7 +411,8 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 	if p.fromOffset == positionAtAgeBeforeNewest && n > 0 {
 		timestamp = s.cluster.batches[rep.log.entries[n-1].batch].maxTimestamp.Add(-time.Duration(p.logPosition))
 	}
-	p.toOffset, p.highWatermark = 1, rep.leaderState.HW
+	p.toOffset = 1
+	p.highWatermark = rep.leaderState.HW
 	for k := 0; k < len(rep.log.entries); k++ {
 		e := &rep.log.entries[k]
 		b := &s.cluster.batches[e.batch]
@@ -419,6 +438,8 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		}
 	}
 	if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
-		p.errorCode, p.toOffset = fetchUnknownEpoch, 0 // This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
+		// This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
+		p.errorCode = fetchUnknownEpoch
+		p.toOffset = 0
 	}
 }

@@ -30,7 +30,8 @@ func (o *fetchSessionOrderBuilder[T]) add(partition T, served bool) {
 // of old.
 func (o *fetchSessionOrderBuilder[T]) buildAndReset(old []T) []T {
 	order := append(append(old[:0], o.withoutRecords...), o.withRecords...)
-	o.withoutRecords, o.withRecords = o.withoutRecords[:0], o.withRecords[:0]
+	o.withoutRecords = o.withoutRecords[:0]
+	o.withRecords = o.withRecords[:0]
 	return order
 }
 

@@ -55,7 +55,8 @@ func (s *servers) fetchRequestTimeout(thread *fetcher) time.Duration {
 // (AbstractFetcherThread.delayPartitions).
 func (s *servers) backOffReplica(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
-	rep.inPartitionErrorBackoff, rep.recentlyBackedOff = true, true
+	rep.inPartitionErrorBackoff = true
+	rep.recentlyBackedOff = true
 	if s.cluster.controlPlane.committedPartitionStates[rep.partition].ISR.Has(rep.indexInAssignment) {
 		until := now.Add(s.topology.clusterOf(rep.broker).Config.ReplicaFetchBackoff)
 		s.cluster.writes.partitions[rep.partition].replication.add(now, until, stageSilentFollower, rep.broker)
@@ -147,9 +148,16 @@ func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 	if rep.hasUpdateToFetch {
 		f.updatedReplicas = slices.DeleteFunc(f.updatedReplicas, func(id replicaID) bool { return id == r })
 	}
-	rep.fetcher, rep.fetchSourceBroker = -1, -1
-	rep.hasUpdateToFetch, rep.inNextFetch, rep.inPartitionErrorBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
-	rep.caughtUp, rep.skippedByThrottle = false, false
+	rep.fetcher = -1
+	rep.fetchSourceBroker = -1
+	rep.hasUpdateToFetch = false
+	rep.inNextFetch = false
+	rep.inPartitionErrorBackoff = false
+	rep.inFetcherBackoff = false
+	rep.recentlyBackedOff = false
+	rep.inFetchSession = false
+	rep.caughtUp = false
+	rep.skippedByThrottle = false
 	rep.backoffGeneration++
 }
 
@@ -161,7 +169,10 @@ func (s *servers) failFetcher(now sim.Time, f fetcherID, wait time.Duration) {
 	s.closeFetchSession(thread)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
-		rep.inNextFetch, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, !rep.inPartitionErrorBackoff, true, false
+		rep.inNextFetch = false
+		rep.inFetcherBackoff = !rep.inPartitionErrorBackoff
+		rep.recentlyBackedOff = true
+		rep.inFetchSession = false
 		s.includeInNextFetch(r)
 	}
 	thread.replicasInBackoffCount = len(thread.replicas)

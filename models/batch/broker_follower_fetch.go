@@ -55,7 +55,8 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 	}
 	thread = &s.net.fetchers[f]
 	if !thread.sessionEstablished {
-		thread.responseAckDelay, thread.requestAckDelay = 0, 0
+		thread.responseAckDelay = 0
+		thread.requestAckDelay = 0
 	} else if thread.responseSentAt > 0 {
 		thread.responseAckDelay += (min(now.Sub(thread.responseSentAt), tcp.DelayedAck) - thread.responseAckDelay) / tcp.RTTSmoothingDivisor
 	}
@@ -96,7 +97,9 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
-		p.errorCode, p.lastFetchedEpoch, p.toOffset = fetchDiverging, d.Epoch, d.EndOffset
+		p.errorCode = fetchDiverging
+		p.lastFetchedEpoch = d.Epoch
+		p.toOffset = d.EndOffset
 		return true
 	case replication.FetchOutOfRange:
 		rep.log.setOutOfRangeError(p)
@@ -107,7 +110,8 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 		rep.log.setOutOfRangeError(p)
 		return true
 	}
-	follower.inFetchSession, follower.caughtUp = true, follower.caughtUp || p.fromOffset >= rep.highWatermark
+	follower.inFetchSession = true
+	follower.caughtUp = follower.caughtUp || p.fromOffset >= rep.highWatermark
 	followerState := &rep.leaderState.Followers[follower.indexInAssignment]
 	isFirstFetch := followerState.LogEnd == replication.UnknownOffset
 	before := followerState.LogEnd
@@ -192,7 +196,10 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 	m.partitions = kept
 	m.logEntries = m.logEntries[:0]
 	room := int64(config.ReplicaFetchResponseMax)
-	total, throttled, catchUp, ready := int64(0), int64(0), int64(0), now
+	total := int64(0)
+	throttled := int64(0)
+	catchUp := int64(0)
+	ready := now
 	for _, followerID := range thread.updatedReplicas {
 		rep := &s.cluster.replicas[followerID]
 		if rep.fetcher != f || !rep.hasUpdateToFetch {
@@ -218,7 +225,8 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 		total += n
 		throttled += n * int64(leader.throttleFlags&throttledLeader)
 		loadedAt, diskBytes := s.loadBatchesIntoMemory(now, leader, m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:])
-		ready, catchUp = max(ready, loadedAt), catchUp+s.cluster.countFetchedBatches(m, leader, rep, diskBytes)
+		ready = max(ready, loadedAt)
+		catchUp += s.cluster.countFetchedBatches(m, leader, rep, diskBytes)
 		if m.partitions[len(m.partitions)-1].toOffset == leader.log.endOffset {
 			rep.hasUpdateToFetch = false
 		} else {
@@ -246,7 +254,9 @@ func (s *servers) partitionFetchLimit(now sim.Time, leader, follower *replica, r
 
 // setOutOfRangeError fills p with an OFFSET_OUT_OF_RANGE error and the start and end offsets of the log.
 func (l *replicaLog) setOutOfRangeError(p *partitionData) {
-	p.errorCode, p.logStartOffset, p.toOffset = fetchOutOfRange, l.startOffset, l.endOffset
+	p.errorCode = fetchOutOfRange
+	p.logStartOffset = l.startOffset
+	p.toOffset = l.endOffset
 	if l.isMovedToTieredStorage(p.fromOffset) {
 		p.errorCode = fetchMovedToTieredStorage
 	}
@@ -256,8 +266,14 @@ func (l *replicaLog) setOutOfRangeError(p *partitionData) {
 // size. It adds at least one batch if limit is positive.
 func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader *replica, from kafka.Offset, limit int64) int64 {
 	log, p := &leader.log, appendZero(&m.partitions)
-	p.partition, p.replica, p.fromOffset, p.toOffset, p.highWatermark = leader.partition, followerID, from, from, leader.leaderState.HW
-	p.leaderEpoch, p.firstEntryIndex, p.logStartOffset = leader.leaderEpoch, int32(len(m.logEntries)), log.startOffset
+	p.partition = leader.partition
+	p.replica = followerID
+	p.fromOffset = from
+	p.toOffset = from
+	p.highWatermark = leader.leaderState.HW
+	p.leaderEpoch = leader.leaderEpoch
+	p.firstEntryIndex = int32(len(m.logEntries))
+	p.logStartOffset = log.startOffset
 	s.cluster.unpackForRead(leader, from, limit)
 	hint := s.cluster.replicas[followerID].log.endPosition()
 	bytes := int64(0)
@@ -376,7 +392,8 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		bytes := int64(0)
 		for k := p.firstEntryIndex; k < p.endEntryIndex; k++ {
 			e := &m.logEntries[k]
-			b, size := &s.cluster.batches[e.batch], s.cluster.entryBytes(e)
+			b := &s.cluster.batches[e.batch]
+			size := s.cluster.entryBytes(e)
 			s.rollSegmentIfDue(now, rep, b)
 			s.net.brokers[rep.broker].appendedBytes += size
 			rep.log.append(e.leaderEpoch, e.batch, b.recordCount, size, s.net.brokers[rep.broker].appendedBytes)

@@ -150,9 +150,12 @@ func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 		before := g.MemberCount()
 		out = g.OnTimer(now, t, out)
 		if t.Kind == groups.SessionTimer && g.MemberCount() < before {
-			m, trigger := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)], wait.RebalanceAfterFailure
+			m := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)]
+			trigger := wait.RebalanceAfterFailure
 			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isHalted() && !s.net.processes[m.node].paused { // It is busy with a record.
-				trigger, m.waits.wasEvictedWhileBusy, m.fetchLoop.isRejected = wait.RebalanceAfterEviction, true, true
+				trigger = wait.RebalanceAfterEviction
+				m.waits.wasEvictedWhileBusy = true
+				m.fetchLoop.isRejected = true
 			}
 			s.cluster.noteDeparture(m, trigger)
 		}
@@ -313,7 +316,8 @@ func (s *servers) failPendingGroupRequests(now sim.Time, g *groupState, b nodeID
 // appendToOffsetsTopic appends one record to replica r of a __consumer_offsets partition.
 func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commitRecord, bytes int32) {
 	c := s.cluster
-	index, id := allocateSlot(&c.consumers.offsetsTopicRecords, &c.consumers.freeOffsetsTopicRecords, 0), c.allocateBatch()
+	index := allocateSlot(&c.consumers.offsetsTopicRecords, &c.consumers.freeOffsetsTopicRecords, 0)
+	id := c.allocateBatch()
 	c.consumers.offsetsTopicRecords[index] = content
 	c.batches[id] = batchState{
 		firstRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: c.replicas[r].partition, offsetCommitIndex: index,
@@ -335,7 +339,8 @@ func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEff
 	}
 	id := s.net.newMessage(msgGroupMetadataWrite, g.coordinator, g.coordinator)
 	m := &s.net.messages[id]
-	m.groupIndex, m.groupMetadataVersion = int32(group), e.RecordVersion
+	m.groupIndex = int32(group)
+	m.groupMetadataVersion = e.RecordVersion
 	m.partitions = append(m.partitions, partitionData{partition: g.offsetsPartition})
 	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion}, offsetsBatchOverheadBytes+offsetRecordBytes*e.MemberCount)
 	s.awaitOffsetsReplication(now, r, id)
@@ -413,7 +418,8 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 func (s *servers) preserveOffsetCommitOrder(m *message) {
 	latest := &s.cluster.consumers.members[s.memberOf(m.from)].latestCommit
 	if m.requestNumber > latest.requestNumber {
-		latest.requestNumber, latest.partitions = m.requestNumber, append(latest.partitions[:0], m.partitions...)
+		latest.requestNumber = m.requestNumber
+		latest.partitions = append(latest.partitions[:0], m.partitions...)
 		return
 	}
 	for k := range m.partitions {
@@ -439,7 +445,8 @@ func (s *servers) completeOffsetsWrite(id msgID, ready sim.Time) {
 		code = groupErrorForAppend(producer.ProduceError(m.partitions[0].errorCode))
 	}
 	if m.kind == msgGroupMetadataWrite {
-		group, version := int(m.groupIndex), m.groupMetadataVersion
+		group := int(m.groupIndex)
+		version := m.groupMetadataVersion
 		s.net.freeMessage(id)
 		s.onGroupMetadataStored(ready, group, version, code)
 		return

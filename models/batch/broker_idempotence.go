@@ -24,7 +24,8 @@ func (rep *replica) checkSequence(p *partitionData, count int32) bool {
 		state.AddBatch(p.producerEpoch, p.baseSequence, lastSequence(p.baseSequence, count), rep.log.endOffset)
 		return true
 	case replication.DedupDuplicate:
-		p.errorCode, p.fromOffset = uint8(producer.ProduceOK), offset
+		p.errorCode = uint8(producer.ProduceOK)
+		p.fromOffset = offset
 	case replication.DedupOutOfOrder:
 		p.errorCode = uint8(producer.ProduceOutOfOrderSequence)
 	case replication.DedupFenced:

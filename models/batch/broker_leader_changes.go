@@ -53,7 +53,8 @@ func (s *servers) enqueueLeaderChange(now sim.Time, b nodeID, change int32, batc
 		if s.net.brokers[b].wantsShutdown {
 			leads = 0
 		}
-		queue.unusedPartitionsToLead, queue.unusedPartitionsToFollow = queue.unusedPartitionsToLead+leads, queue.unusedPartitionsToFollow+unused-leads
+		queue.unusedPartitionsToLead += leads
+		queue.unusedPartitionsToFollow = queue.unusedPartitionsToFollow + unused - leads
 	}
 	c := &s.cluster.controllersOf(b).metadataLog[change]
 	r := s.cluster.replicaOnBroker(c.Partition, int(b))
@@ -88,7 +89,8 @@ func (s *servers) scheduleNextLeaderChange(now sim.Time, b nodeID) {
 		s.applyPartitionChange(now, b, change)
 	}
 	s.formerLeaderReplicas = append(s.formerLeaderReplicas, queue.formerLeaderReplicas...)
-	queue.followerChanges, queue.formerLeaderReplicas = queue.followerChanges[:0], queue.formerLeaderReplicas[:0]
+	queue.followerChanges = queue.followerChanges[:0]
+	queue.formerLeaderReplicas = queue.formerLeaderReplicas[:0]
 	s.failConsumerFetches(now)
 	s.completeReplicaFetches(now)
 }
@@ -98,7 +100,8 @@ func (s *servers) scheduleNextLeaderChange(now sim.Time, b nodeID) {
 func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
 	b := s.net.messages[id].to
 	s.net.freeMessage(id)
-	queue, random := &s.net.brokers[b].leaderChanges, &s.net.machines.lifecycleRNGs[b]
+	queue := &s.net.brokers[b].leaderChanges
+	random := &s.net.machines.lifecycleRNGs[b]
 	if n := len(queue.becomeLeaderChanges) + queue.unusedPartitionsToLead; n > 0 {
 		if i := random.IntN(n); i < len(queue.becomeLeaderChanges) {
 			s.applyQueuedLeaderChange(now, b, &queue.becomeLeaderChanges, i)
@@ -124,7 +127,8 @@ func (s *servers) applyQueuedLeaderChange(now sim.Time, b nodeID, list *[]int32,
 	*list = slices.Delete(*list, i, i+1)
 	s.applyPartitionChange(now, b, change)
 	queue := &s.net.brokers[b].leaderChanges
-	queue.formerLeaderReplicas, s.formerLeaderReplicas = append(queue.formerLeaderReplicas, s.formerLeaderReplicas...), s.formerLeaderReplicas[:0]
+	queue.formerLeaderReplicas = append(queue.formerLeaderReplicas, s.formerLeaderReplicas...)
+	s.formerLeaderReplicas = s.formerLeaderReplicas[:0]
 	s.completeReplicaFetches(now)
 }
 

@@ -24,7 +24,8 @@ func TestStoppingBrokerResignsPartitionsOneAtATime(t *testing.T) {
 		first := -1
 		previouslyLeading := 12
 		s.runWithHooks(n, func(*world, *sim.Event) {}, func(w *world, e *sim.Event) {
-			leading, firstResigned := 0, -1
+			leading := 0
+			firstResigned := -1
 			for p := range 12 {
 				if r := w.cluster.replicaOnBroker(kafka.PartitionID(p), 0); w.cluster.replicas[r].role == roleLeader {
 					leading++
@@ -39,7 +40,8 @@ func TestStoppingBrokerResignsPartitionsOneAtATime(t *testing.T) {
 				if leading != previouslyLeading-1 {
 					t.Errorf("replication %d: %d partitions are given up at once", n, previouslyLeading-leading)
 				}
-				resignedAt, previouslyLeading = append(resignedAt, e.At), leading
+				resignedAt = append(resignedAt, e.At)
+				previouslyLeading = leading
 			}
 		})
 		if len(resignedAt) != 12 {

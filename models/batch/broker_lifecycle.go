@@ -17,21 +17,38 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	s.logProcessEvent(now, b, eventlog.Started)
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
-	br.state, br.hasFullDisk = brokerStarting, false
+	br.state = brokerStarting
+	br.hasFullDisk = false
 	br.epoch = kafka.NoBrokerEpoch
 	br.shutdownFileAtStart = br.shutdownFile // Read the clean-shutdown file once; every registration reports it (BrokerServer.startup).
-	br.logsLoaded, br.readyToUnfence, br.fenced, br.wantsShutdown = false, false, true, false
+	br.logsLoaded = false
+	br.readyToUnfence = false
+	br.fenced = true
+	br.wantsShutdown = false
 	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, becomeLeaderChanges: br.leaderChanges.becomeLeaderChanges[:0], resignLeaderChanges: br.leaderChanges.resignLeaderChanges[:0], followerChanges: br.leaderChanges.followerChanges[:0], formerLeaderReplicas: br.leaderChanges.formerLeaderReplicas[:0]}
 	br.appliedMetadataOffset = -1
 	br.metadataApplyAt = now
-	br.metadataStalled, br.registrationFailed = false, false
-	br.heartbeatInFlight, br.heartbeatFailures = false, 0
-	br.knownControllerByChannel, br.controllerChannelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
-	br.nextHeartbeatAt, br.heartbeatQueued, br.metadataCaughtUp = sim.Never, false, false
+	br.metadataStalled = false
+	br.registrationFailed = false
+	br.heartbeatInFlight = false
+	br.heartbeatFailures = 0
+	br.knownControllerByChannel = [controllerChannelCount]nodeID{-1, -1}
+	br.controllerChannelFailed = [controllerChannelCount]bool{}
+	br.heartbeatReconnectAt = 0
+	br.nextHeartbeatAt = sim.Never
+	br.heartbeatQueued = false
+	br.metadataCaughtUp = false
 	br.heartbeatStartedAt = sim.Never
-	br.alterPartitionQueue.proposals, br.alterPartitionQueue.inFlight, br.alterPartitionQueue.sendScheduled = br.alterPartitionQueue.proposals[:0], false, false
-	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextProduceTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
-	br.startupSchedule, br.startupWorkDone, br.startupMilestonesReached, br.startupCheckedAt = s.drawStartupScheduleFromLogState(b), 0, 0, now
+	br.alterPartitionQueue.proposals = br.alterPartitionQueue.proposals[:0]
+	br.alterPartitionQueue.inFlight = false
+	br.alterPartitionQueue.sendScheduled = false
+	br.produceTimeoutQueue = br.produceTimeoutQueue[:0]
+	br.produceTimeoutHeadIndex = 0
+	br.nextProduceTimeoutAt = sim.Never
+	br.startupSchedule = s.drawStartupScheduleFromLogState(b)
+	br.startupWorkDone = 0
+	br.startupMilestonesReached = 0
+	br.startupCheckedAt = now
 	s.net.machines.resetHeap(now, int(b))
 	s.net.machines.host.StartProcess(now, int(b))
 	if !s.isVoter(b) {
@@ -68,7 +85,9 @@ func (s *servers) switchChannelToActiveController(b nodeID, channel int) {
 		br.knownControllerByChannel[channel] = s.cluster.controllersOf(b).activeController
 	}
 	if !br.controllerChannelFailed[channel] || br.knownControllerByChannel[channel] != old {
-		br.controllerChannelFailed[channel], br.reconnectStartByChannel[channel], br.heartbeatReconnectAt = true, sim.Never, 0
+		br.controllerChannelFailed[channel] = true
+		br.reconnectStartByChannel[channel] = sim.Never
+		br.heartbeatReconnectAt = 0
 	}
 }
 
@@ -236,7 +255,8 @@ func (s *servers) onControllerResponse(now sim.Time, id msgID) {
 				br.heartbeatStartedAt = sim.Never
 				s.onRegistrationResponse(now, b, m)
 			default:
-				br.heartbeatStartedAt, br.heartbeatFailures = sim.Never, 0
+				br.heartbeatStartedAt = sim.Never
+				br.heartbeatFailures = 0
 				s.onHeartbeatResponse(now, b, m.heartbeatFlags)
 			}
 		}
@@ -252,7 +272,8 @@ func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 		s.engine.Schedule(now.Add(s.countHeartbeatFailure(b)), evRegisterBroker, b, inc)
 		return
 	}
-	br.epoch, br.heartbeatFailures = m.brokerEpoch, 0
+	br.epoch = m.brokerEpoch
+	br.heartbeatFailures = 0
 	if br.diskWiped && br.logsLoaded {
 		s.sendAssignReplicasToDirs(now, b)
 	}
@@ -302,7 +323,8 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 		s.onBrokerServing(now, b)
 	}
 	if br.heartbeatQueued {
-		br.heartbeatQueued, next = false, 0
+		br.heartbeatQueued = false
+		next = 0
 	}
 	s.scheduleHeartbeat(now.Add(next), b)
 }
@@ -314,7 +336,8 @@ func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 	br.logsLoaded = true
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		rep.role, rep.leaderEpoch = roleNone, -1
+		rep.role = roleNone
+		rep.leaderEpoch = -1
 		rep.highWatermark = max(min(rep.checkpointedHW, rep.log.endOffset), rep.log.startOffset)
 		rep.log.flushedAt = now
 	}
@@ -371,7 +394,8 @@ func (s *servers) crashBroker(now sim.Time, b nodeID, machineLost bool) {
 	}
 	s.logProcessEvent(now, b, cause)
 	br.state = brokerDown
-	br.logsLoaded, br.exitedAt = false, now
+	br.logsLoaded = false
+	br.exitedAt = now
 	s.dropBrokerState(now, b)
 	if machineLost {
 		s.discardUnsyncedData(now, b)
@@ -399,7 +423,8 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 				s.net.handler.dropMessage(now, id)
 			}
 		}
-		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
+		rep.produceWaits = rep.produceWaits[:0]
+		rep.firstPendingWaitIndex = 0
 		rep.waitingConsumers = rep.waitingConsumers[:0]
 		s.removeFromFetcher(now, r)
 		s.cluster.closeElectionLossWindows(now, r, s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
@@ -412,13 +437,17 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 			s.net.dropQueuedRequests(now, c)
 		}
 	}
-	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextProduceTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
+	br.produceTimeoutQueue = br.produceTimeoutQueue[:0]
+	br.produceTimeoutHeadIndex = 0
+	br.nextProduceTimeoutAt = sim.Never
 	for f := s.fetcherBetween(b, 0, 0); f < s.fetcherBetween(b+1, 0, 0); f++ {
 		thread := &s.net.fetchers[f]
 		thread.requestNumber++
-		thread.requestInFlight, thread.sessionEstablished = false, false
+		thread.requestInFlight = false
+		thread.sessionEstablished = false
 		thread.replicasToRequest = thread.replicasToRequest[:0]
-		thread.retryAt, thread.busyUntil = 0, 0
+		thread.retryAt = 0
+		thread.busyUntil = 0
 		if thread.delayedFetch != noMessage {
 			s.net.freeMessage(thread.delayedFetch)
 			thread.delayedFetch = noMessage
@@ -445,7 +474,8 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 		}
 	}
 	for i := range s.cluster.producers {
-		node, inc := s.producerNode(producerID(i)), s.cluster.producers[i].connectedIncarnationByBroker[b]
+		node := s.producerNode(producerID(i))
+		inc := s.cluster.producers[i].connectedIncarnationByBroker[b]
 		if inc != notConnected && inc != closedByBroker && s.net.canReach(b, node) {
 			// Delay the connection reset until the last response in transit has reached the client.
 			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
@@ -518,7 +548,9 @@ func (s *servers) endBrokerProcess(now sim.Time, b nodeID, exitAt sim.Time) {
 	br := &s.net.brokers[b]
 	s.net.killProcess(now, b, false)
 	s.logProcessEvent(now, b, eventlog.Exited)
-	br.state, br.logsLoaded, br.exitedAt = brokerDown, false, exitAt
+	br.state = brokerDown
+	br.logsLoaded = false
+	br.exitedAt = exitAt
 	s.dropBrokerState(now, b)
 	s.dropDelayedReplicaFetches(b)
 	s.resetPeerConnections(now, b)

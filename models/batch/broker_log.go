@@ -55,7 +55,11 @@ func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
 func (l *replicaLog) append(epoch kafka.LeaderEpoch, id batchID, count int32, bytes, disk int64) {
 	l.leaderEpochCache.Assign(epoch, l.endOffset)
 	e := appendZero(&l.entries)
-	e.baseOffset, e.leaderEpoch, e.batch, e.diskBytePosition, e.remnant = l.endOffset, epoch, id, disk, wholeBatch
+	e.baseOffset = l.endOffset
+	e.leaderEpoch = epoch
+	e.batch = id
+	e.diskBytePosition = disk
+	e.remnant = wholeBatch
 	l.endOffset += kafka.Offset(count)
 	l.sizeBytes += bytes
 	l.activeSegmentBytes += bytes
@@ -131,7 +135,9 @@ func (l *replicaLog) truncate(to kafka.Offset) []logEntry {
 	if to < l.startOffset {
 		removed := l.entries
 		l.entries = l.entries[:0]
-		l.startOffset, l.endOffset, l.flushedOffset = to, to, to
+		l.startOffset = to
+		l.endOffset = to
+		l.flushedOffset = to
 		l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
 		return removed
 	}
@@ -151,7 +157,8 @@ func (l *replicaLog) removeOldestBatches(n int, bytes int64) {
 	if len(l.entries) > 0 {
 		l.startOffset = l.entries[0].baseOffset
 	} else {
-		l.startOffset, l.activeSegmentBytes = l.endOffset, 0
+		l.startOffset = l.endOffset
+		l.activeSegmentBytes = 0
 	}
 	l.flushedOffset = max(l.flushedOffset, l.startOffset)
 	l.leaderEpochCache.TruncateFromStart(l.startOffset)
@@ -163,8 +170,12 @@ func (l *replicaLog) reset(offset kafka.Offset) {
 		*c = cleaningState{checkpoint: offset, prior: c.prior, recordBytes: c.recordBytes}
 	}
 	l.entries = l.entries[:0]
-	l.startOffset, l.endOffset, l.flushedOffset = offset, offset, offset
+	l.startOffset = offset
+	l.endOffset = offset
+	l.flushedOffset = offset
 	l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
-	l.sizeBytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0
+	l.sizeBytes = 0
+	l.activeSegmentBytes = 0
+	l.deletedFiles.obsoleteBytes = 0
 	l.tiers = logTiers{}
 }

@@ -21,7 +21,8 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 		s.cluster.noteResend(batch, rep.leaderEpoch)
 	}
 	if rep.partition == batch.partition && (batch.appendCount == 0 || rep.leaderEpoch > batch.newestLeaderEpoch) {
-		batch.newestLeaderAppendAt, batch.newestLeaderEpoch = now, rep.leaderEpoch
+		batch.newestLeaderAppendAt = now
+		batch.newestLeaderEpoch = rep.leaderEpoch
 	}
 	batch.lastAppendAt = now
 	s.refreshCaughtUpFollowers(rep)

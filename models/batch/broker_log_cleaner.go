@@ -50,9 +50,12 @@ func (s *servers) resetCleaners() {
 // resetCleanedTopic gives each replica of a topic its cleaning state. With full logs, each partition
 // starts at a random point of its steady cycle.
 func (s *servers) resetCleanedTopic(t int) {
-	spec, topic := s.topology.originalSpec, &s.topology.topics[t]
-	mean, random := compaction.MeanPartition(spec, t), rng.New(s.seed, "topic/"+topic.name, "cleaning phases")
-	cycle, rate := mean.SteadyCycle(&s.topology.clusterOfPartition(topic.firstPartition).Config.Cleaner), mean.BytesPerSecond()
+	spec := s.topology.originalSpec
+	topic := &s.topology.topics[t]
+	mean := compaction.MeanPartition(spec, t)
+	random := rng.New(s.seed, "topic/"+topic.name, "cleaning phases")
+	cycle := mean.SteadyCycle(&s.topology.clusterOfPartition(topic.firstPartition).Config.Cleaner)
+	rate := mean.BytesPerSecond()
 	for p := int(topic.firstPartition); p < len(s.topology.partitions) && s.topology.partitions[p].topicIndex == t; p++ {
 		uncleaned := cycle.UncleanedSeconds(random.Float64())
 		for r := s.topology.partitions[p].firstReplica; r < len(s.cluster.replicas) && int(s.cluster.replicas[r].partition) == p; r++ {
@@ -61,13 +64,15 @@ func (s *servers) resetCleanedTopic(t int) {
 			if spec.InitialLogAge(t) == 0 || rate == 0 || p-int(topic.firstPartition) >= topic.initialPartitionCount {
 				continue
 			}
-			active, protected := math.Mod(uncleaned, cycle.SegmentSeconds), mean.Config.Compaction.MinLag.Seconds()
+			active := math.Mod(uncleaned, cycle.SegmentSeconds)
+			protected := mean.Config.Compaction.MinLag.Seconds()
 			log.cleaning.prior = priorData{
 				live: cycle.LiveBytes, clean: cycle.LiveBytes, dirty: rate * (uncleaned - active), uncleanable: rate * (active + protected),
 				seconds: uncleaned + protected, bytesPerSecond: rate, bytesPerPass: rate * cycle.OffsetMapSeconds,
 			}
 			log.cleaning.prior.applyRetention(mean.Config, 0, 0)
-			log.activeSegmentBytes, log.activeSegmentStartTime = int64(rate*active), sim.Time(prologueDuration).Add(-durationOf(active))
+			log.activeSegmentBytes = int64(rate * active)
+			log.activeSegmentStartTime = sim.Time(prologueDuration).Add(-durationOf(active))
 		}
 	}
 }
@@ -85,7 +90,8 @@ func (s *servers) startCleaner(at sim.Time, b nodeID) {
 	logs := 0
 	for _, r := range s.cluster.replicasByBroker[b] {
 		if state := s.cluster.replicas[r].log.cleaning; state != nil {
-			state.pass, logs = nil, logs+1
+			state.pass = nil
+			logs++
 		}
 	}
 	c := &s.cluster.compaction.cleaners[b]
@@ -129,7 +135,8 @@ func (s *servers) startPassOnDirtiestLog(now sim.Time, b nodeID) *cleaningPass {
 		}
 		sections, _ := s.cleanableSections(now, rep)
 		if sections.IsDue(&s.configOf(rep).Compaction) && sections.DirtyRatio() > highest {
-			dirtiest, highest = rep, sections.DirtyRatio()
+			dirtiest = rep
+			highest = sections.DirtyRatio()
 		}
 	}
 	if dirtiest == nil {
@@ -145,7 +152,9 @@ func (s *servers) configOf(rep *replica) *scenario.TopicConfig {
 // cleanChunk charges the next chunk of a pass to the broker's machine, and returns when it is done.
 // The last chunk syncs the new segment.
 func (s *servers) cleanChunk(now sim.Time, c *logCleaner, p *cleaningPass) sim.Time {
-	m, b, n := &s.net.machines, int(p.replica.broker), float64(p.chunkCount)
+	m := &s.net.machines
+	b := int(p.replica.broker)
+	n := float64(p.chunkCount)
 	work := durationOf(p.CPUSeconds() / n)
 	_, done := m.host.RunOnBackgroundThread(now, b, work)
 	m.chargeCPU(b, done, work)
@@ -185,7 +194,8 @@ func (s *servers) measureCompactedLogs(now sim.Time) {
 		if t >= len(spec.Topics) || !spec.Topics[t].Config.IsCompacted() {
 			continue
 		}
-		counts, state := &s.cluster.compaction.countsByTopic[t], rep.log.cleaning
+		counts := &s.cluster.compaction.countsByTopic[t]
+		state := rep.log.cleaning
 		counts.LogBytes += float64(rep.log.sizeBytes)
 		if state == nil {
 			counts.LogBytes += spec.RetainedBytes(t, rates[t], 0, 0.5)

@@ -118,7 +118,8 @@ func (s *servers) noteSegmentRoll(log *replicaLog) {
 	if n := len(log.entries); n > 0 {
 		segment.newest = s.cluster.batches[log.entries[n-1].batch].maxTimestamp
 	}
-	c.dirtySegments, c.activeBytes = append(c.dirtySegments, segment), 0
+	c.dirtySegments = append(c.dirtySegments, segment)
+	c.activeBytes = 0
 }
 
 // onTruncated aborts the pass over a log that now ends at the given offset, and reopens the segment
@@ -128,33 +129,44 @@ func (c *cleaningState) onTruncated(end kafka.Offset, removedBytes int64) {
 		return
 	}
 	for n := len(c.dirtySegments) - 1; n >= 0 && c.dirtySegments[n].endOffset > end; n-- {
-		c.activeBytes, c.dirtySegments = c.activeBytes+c.dirtySegments[n].bytes, c.dirtySegments[:n]
+		c.activeBytes += c.dirtySegments[n].bytes
+		c.dirtySegments = c.dirtySegments[:n]
 	}
-	c.checkpoint, c.activeBytes, c.pass = min(c.checkpoint, end), max(0, c.activeBytes-removedBytes), nil
+	c.checkpoint = min(c.checkpoint, end)
+	c.activeBytes = max(0, c.activeBytes-removedBytes)
+	c.pass = nil
 }
 
 // cleanableSections returns the sections of a log and the offset at which the dirty one ends
 // (LogCleanerManager.cleanableOffsets).
 func (s *servers) cleanableSections(now sim.Time, rep *replica) (x cleaner.Sections, end kafka.Offset) {
-	log, c := &rep.log, rep.log.cleaning
+	log := &rep.log
+	c := rep.log.cleaning
 	if log.startOffset > c.checkpoint { // Retention has deleted dirty records.
-		c.checkpoint, c.activeBytes = log.startOffset, min(c.activeBytes, log.sizeBytes)
+		c.checkpoint = log.startOffset
+		c.activeBytes = min(c.activeBytes, log.sizeBytes)
 		c.dirtySegments = slices.DeleteFunc(c.dirtySegments, func(d closedSegment) bool { return d.endOffset <= log.startOffset })
 	}
-	stable, minLag := s.cluster.transactions.lastStableOffset(rep.partition, rep.highWatermark), s.configOf(rep).Compaction.MinLag
-	clean, isCleanable := log.sizeBytes-c.activeBytes, true
+	stable := s.cluster.transactions.lastStableOffset(rep.partition, rep.highWatermark)
+	minLag := s.configOf(rep).Compaction.MinLag
+	clean := log.sizeBytes - c.activeBytes
+	isCleanable := true
 	end = c.checkpoint
 	for _, d := range c.dirtySegments {
 		clean -= d.bytes
 		isCleanable = isCleanable && d.endOffset <= stable && now.Sub(d.newest) >= minLag
 		if isCleanable {
-			end, x.DirtyBytes, x.DirtySeconds = d.endOffset, x.DirtyBytes+float64(d.bytes), max(x.DirtySeconds, now.Sub(d.oldest).Seconds())
-			c.prior.dirty, c.prior.uncleanable = c.prior.dirty+c.prior.uncleanable, 0
+			end = d.endOffset
+			x.DirtyBytes += float64(d.bytes)
+			x.DirtySeconds = max(x.DirtySeconds, now.Sub(d.oldest).Seconds())
+			c.prior.dirty += c.prior.uncleanable
+			c.prior.uncleanable = 0
 		}
 	}
 	x.CleanBytes = float64(max(0, clean)) + c.prior.clean
 	if c.prior.dirty > 0 {
-		x.DirtyBytes, x.DirtySeconds = x.DirtyBytes+c.prior.dirty, c.prior.seconds+now.Sub(sim.Time(prologueDuration)).Seconds()
+		x.DirtyBytes += c.prior.dirty
+		x.DirtySeconds = c.prior.seconds + now.Sub(sim.Time(prologueDuration)).Seconds()
 	}
 	return x, end
 }
@@ -175,7 +187,9 @@ func (p *cleaningPass) isAborted() bool { return p.replica.log.cleaning.pass != 
 
 // planPass determines which records a pass removes and what it costs.
 func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
-	log, c, b := &rep.log, rep.log.cleaning, int(rep.broker)
+	log := &rep.log
+	c := rep.log.cleaning
+	b := int(rep.broker)
 	sections, end := s.cleanableSections(now, rep)
 	p := &cleaningPass{replica: rep, priorDirty: min(c.prior.dirty, c.prior.bytesPerPass)}
 	if p.priorDirty < c.prior.dirty { // The prior data alone fills the offset map.
@@ -204,7 +218,8 @@ func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
 	}
 	p.priorClean = min(c.prior.clean+p.priorDirty, max(0, c.prior.live-p.WrittenBytes))
 	p.WrittenBytes += p.priorClean
-	p.diskReadBytes, p.chunkCount = p.DiskReadBytes(evicted, float64(s.net.machines.PageCacheSize(b))), 1+int(p.ReadBytes()/cleanerChunkBytes)
+	p.diskReadBytes = p.DiskReadBytes(evicted, float64(s.net.machines.PageCacheSize(b)))
+	p.chunkCount = 1 + int(p.ReadBytes()/cleanerChunkBytes)
 	c.pass = p
 	return p
 }
@@ -212,7 +227,8 @@ func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
 // buildOffsetMap indexes the dirty batches below limit until the map is full, and returns the offset
 // that it reached and their size. Aborted records do not supersede others (Cleaner.buildOffsetMap).
 func (s *servers) buildOffsetMap(b nodeID, log *replicaLog, limit kafka.Offset) (end kafka.Offset, bytes int64) {
-	state, maxKeys := s.cluster.compaction, cleaner.MaxKeysPerPass(&s.topology.clusterOf(b).Config.Cleaner)
+	state := s.cluster.compaction
+	maxKeys := cleaner.MaxKeysPerPass(&s.topology.clusterOf(b).Config.Cleaner)
 	clear(state.offsetMap)
 	end = log.cleaning.checkpoint
 	for at := log.positionOf(end, 0); end < limit && len(state.offsetMap) < maxKeys; at++ {
@@ -222,7 +238,8 @@ func (s *servers) buildOffsetMap(b nodeID, log *replicaLog, limit kafka.Offset) 
 				state.offsetMap[state.keyByRecord[r]] = offset
 			}
 		}
-		end, bytes = log.offsetAfter(at), bytes+s.cluster.entryBytes(e)
+		end = log.offsetAfter(at)
+		bytes += s.cluster.entryBytes(e)
 	}
 	return end, bytes
 }
@@ -230,12 +247,16 @@ func (s *servers) buildOffsetMap(b nodeID, log *replicaLog, limit kafka.Offset) 
 // filterBatch returns what remains of a batch under the current offset map. The last batch of a pass
 // keeps its header even if it is empty (Cleaner.cleanInto).
 func (c *cluster) filterBatch(e *logEntry, isLast bool) remnantID {
-	state, b := c.compaction, &c.batches[e.batch]
-	isRemoved, kept, hasChanged := make([]bool, b.recordCount), int64(0), false
+	state := c.compaction
+	b := &c.batches[e.batch]
+	isRemoved := make([]bool, b.recordCount)
+	kept := int64(0)
+	hasChanged := false
 	for offset, r := range c.recordsOfEntry(e) {
 		wasRemoved := c.isRemoved(e, offset)
 		if wasRemoved || b.aborted || state.offsetMap[state.keyByRecord[r]] > offset {
-			isRemoved[offset-e.baseOffset], hasChanged = true, hasChanged || !wasRemoved
+			isRemoved[offset-e.baseOffset] = true
+			hasChanged = hasChanged || !wasRemoved
 		} else {
 			kept++
 		}
@@ -253,7 +274,8 @@ func (c *cluster) filterBatch(e *logEntry, isLast bool) remnantID {
 
 // finishPass swaps in the cleaned segments. The old ones stay on disk for file.delete.delay.ms.
 func (s *servers) finishPass(now sim.Time, p *cleaningPass) {
-	log, c := &p.replica.log, p.replica.log.cleaning
+	log := &p.replica.log
+	c := p.replica.log.cleaning
 	position := int64(0)
 	for i := range p.changes {
 		if change := &p.changes[i]; change.baseOffset >= log.startOffset {
@@ -264,14 +286,17 @@ func (s *servers) finishPass(now sim.Time, p *cleaningPass) {
 		}
 	}
 	for len(c.dirtySegments) > 0 && c.dirtySegments[0].endOffset <= p.endOffset {
-		p.indexedBytes, c.dirtySegments = p.indexedBytes-c.dirtySegments[0].bytes, c.dirtySegments[1:]
+		p.indexedBytes -= c.dirtySegments[0].bytes
+		c.dirtySegments = c.dirtySegments[1:]
 	}
 	if len(c.dirtySegments) > 0 {
 		c.dirtySegments[0].bytes = max(0, c.dirtySegments[0].bytes-max(0, p.indexedBytes))
 	}
-	c.checkpoint, c.pass = max(c.checkpoint, p.endOffset), nil
+	c.checkpoint = max(c.checkpoint, p.endOffset)
+	c.pass = nil
 	indexed := min(p.priorDirty, c.prior.dirty) // Retention may have deleted prior data during the pass.
-	c.prior.clean, c.prior.dirty = min(p.priorClean, c.prior.clean+indexed), c.prior.dirty-indexed
+	c.prior.clean = min(p.priorClean, c.prior.clean+indexed)
+	c.prior.dirty -= indexed
 	log.deletedFiles.obsoleteBytes += int64(p.CleanBytes + p.DirtyBytes)
 	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.configOf(p.replica).FileDeleteDelay, int64(s.net.processes[p.replica.broker].incarnation))
 }

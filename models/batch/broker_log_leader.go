@@ -44,7 +44,8 @@ func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
 	}
 	s.cluster.checkHWAdvance(rep, hw)
 	s.cluster.noteCommit(now, rep, hw)
-	l.HW, rep.highWatermark = hw, hw
+	l.HW = hw
+	rep.highWatermark = hw
 	for i := range l.Followers {
 		if kafka.ReplicaIndex(i) != rep.indexInAssignment {
 			s.notifyFollower(r, i, false)
@@ -276,7 +277,8 @@ func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.Partition
 	rep := &s.cluster.replicas[r]
 	s.removeFromFetcher(now, r)
 	wasLeader := rep.role == roleLeader
-	rep.role, rep.leaderEpoch = roleLeader, state.LeaderEpoch
+	rep.role = roleLeader
+	rep.leaderEpoch = state.LeaderEpoch
 	s.logRoleChange(now, r)
 	s.cluster.checkSingleLeaderPerEpoch(rep)
 	rep.log.leaderEpochCache.Assign(state.LeaderEpoch, rep.log.endOffset)
@@ -292,7 +294,8 @@ func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.Partition
 func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.PartitionState) {
 	rep := &s.cluster.replicas[r]
 	wasLeader := rep.role == roleLeader
-	rep.role, rep.leaderEpoch = roleFollower, state.LeaderEpoch
+	rep.role = roleFollower
+	rep.leaderEpoch = state.LeaderEpoch
 	s.logRoleChange(now, r)
 	if wasLeader {
 		s.failDelayedProduces(now, rep)
@@ -319,7 +322,10 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 	rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
 	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.clusterOf(rep.broker).Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
 	rep.log.reset(0)
-	rep.role, rep.leaderEpoch, rep.highWatermark, rep.checkpointedHW = roleNone, state.LeaderEpoch, 0, 0
+	rep.role = roleNone
+	rep.leaderEpoch = state.LeaderEpoch
+	rep.highWatermark = 0
+	rep.checkpointedHW = 0
 }
 
 // truncateReplica truncates a replica's log to an offset and adjusts its size and high watermark.

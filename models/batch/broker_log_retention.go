@@ -93,7 +93,8 @@ func (s *servers) deleteOldestBatches(rep *replica, n int, bytes int64) {
 // advanceLogStart raises a follower's log start offset to that of its leader
 // (ReplicaFetcherThread.processPartitionData, maybeIncrementLogStartOffset).
 func (s *servers) advanceLogStart(rep *replica, start kafka.Offset) {
-	n, bytes := 0, int64(0)
+	n := 0
+	bytes := int64(0)
 	for n < len(rep.log.entries) && rep.log.offsetAfter(int64(n)) <= start {
 		bytes += s.cluster.entryBytes(&rep.log.entries[n])
 		n++
@@ -154,7 +155,8 @@ func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState)
 		}
 		log.rolledAt = now.Add(s.net.machines.host.Hardware(int(rep.broker)).SegmentRoll)
 	}
-	log.activeSegmentBytes, log.activeSegmentStartTime = 0, timestamp
+	log.activeSegmentBytes = 0
+	log.activeSegmentStartTime = timestamp
 }
 
 // flushLog syncs the data appended to a log since its last flush and returns when the sync

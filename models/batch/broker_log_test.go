@@ -22,9 +22,11 @@ type referenceLog struct {
 func testBatchSize(id batchID) int64 { return 100 + int64(id)%7 }
 
 func (ref *referenceLog) append(epoch kafka.LeaderEpoch, id batchID, count int32) {
-	ref.batchByOffset, ref.epochByOffset = ref.batchByOffset[:ref.endOffset], ref.epochByOffset[:ref.endOffset]
+	ref.batchByOffset = ref.batchByOffset[:ref.endOffset]
+	ref.epochByOffset = ref.epochByOffset[:ref.endOffset]
 	for range count {
-		ref.batchByOffset, ref.epochByOffset = append(ref.batchByOffset, id), append(ref.epochByOffset, epoch)
+		ref.batchByOffset = append(ref.batchByOffset, id)
+		ref.epochByOffset = append(ref.epochByOffset, epoch)
 	}
 	ref.endOffset += kafka.Offset(count)
 	ref.sizeBytes += testBatchSize(id)
@@ -42,7 +44,8 @@ func (ref *referenceLog) batchBaseOffset(offset kafka.Offset) kafka.Offset {
 func (ref *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []kafka.Offset) {
 	for at := from; at < ref.endOffset; at++ {
 		if at == from || ref.batchByOffset[at] != ref.batchByOffset[at-1] {
-			ids, bases = append(ids, ref.batchByOffset[at]), append(bases, at)
+			ids = append(ids, ref.batchByOffset[at])
+			bases = append(bases, at)
 		}
 	}
 	return ids, bases
@@ -105,8 +108,10 @@ func (ref *referenceLog) checkEpochs(t *testing.T, l *replicaLog) {
 func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(5, seed))
-		l, ref := &replicaLog{}, &referenceLog{}
-		epoch, id := kafka.LeaderEpoch(0), batchID(0)
+		l := &replicaLog{}
+		ref := &referenceLog{}
+		epoch := kafka.LeaderEpoch(0)
+		id := batchID(0)
 		for range 120 {
 			switch r.IntN(12) {
 			case 0:
@@ -119,15 +124,19 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 					for _, e := range l.entries[:k] {
 						bytes += testBatchSize(e.batch)
 					}
-					ref.startOffset, ref.sizeBytes = l.entries[k].baseOffset, ref.sizeBytes-bytes
+					ref.startOffset = l.entries[k].baseOffset
+					ref.sizeBytes -= bytes
 					l.removeOldestBatches(k, bytes)
 				}
 			case 2:
 				if r.IntN(8) == 0 {
 					to := ref.endOffset + kafka.Offset(r.IntN(9))
 					l.reset(to)
-					ref.batchByOffset, ref.epochByOffset = make([]batchID, to), make([]kafka.LeaderEpoch, to)
-					ref.startOffset, ref.endOffset, ref.sizeBytes = to, to, 0
+					ref.batchByOffset = make([]batchID, to)
+					ref.epochByOffset = make([]kafka.LeaderEpoch, to)
+					ref.startOffset = to
+					ref.endOffset = to
+					ref.sizeBytes = 0
 				}
 			case 3:
 				epoch++
@@ -158,7 +167,8 @@ func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset) {
 	for _, id := range removed {
 		ref.sizeBytes -= testBatchSize(id)
 	}
-	ref.startOffset, ref.endOffset = min(ref.startOffset, end), end
+	ref.startOffset = min(ref.startOffset, end)
+	ref.endOffset = end
 }
 
 // TestTruncationRemovesEpochWithoutRecords covers a leader that appended nothing, whose epoch

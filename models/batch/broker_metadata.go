@@ -23,7 +23,8 @@ func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 	c := s.cluster.controllersOf(b)
 	if !s.net.canReach(b, c.activeController) {
 		if !br.metadataStalled {
-			br.metadataStalled, br.metadataStalledAt = true, now
+			br.metadataStalled = true
+			br.metadataStalledAt = now
 		}
 		return
 	}

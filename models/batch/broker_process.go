@@ -94,7 +94,8 @@ func (r LogRecovery) Duration(h *scenario.Hardware, cleanStartup time.Duration) 
 	if r.LogCount == 0 {
 		return 0
 	}
-	threads, uncached := max(1, min(r.ThreadCount, r.LogCount)), r.BytesToRecover
+	threads := max(1, min(r.ThreadCount, r.LogCount))
+	uncached := r.BytesToRecover
 	if !r.PageCacheLost {
 		uncached = max(0, r.BytesToRecover-h.PageCache)
 	}
@@ -129,7 +130,8 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 	idle := s.net.machines.host.CPUIdleTime(now, int(b))
 	speed := 1.0
 	if now > br.startupCheckedAt {
-		threads, starting := min(startupThreadCount, s.net.machines.host.Hardware(int(b)).Cores), 0
+		threads := min(startupThreadCount, s.net.machines.host.Hardware(int(b)).Cores)
+		starting := 0
 		for other := range s.net.brokers {
 			if s.net.brokers[other].isUsingCPUForStartup() && s.net.machines.host.SharedCPUID(int(b)) == s.net.machines.host.SharedCPUID(other) {
 				starting++
@@ -140,7 +142,8 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 		took := min(now.Sub(br.startupCheckedAt), startupStepInterval) // Count at most one step interval, so that the time during which the process was paused adds no progress.
 		br.startupWorkDone += time.Duration(math.Ceil(speed * float64(took)))
 	}
-	br.startupCheckedAt, br.cpuIdleTimeAtStartupCheck = now, idle
+	br.startupCheckedAt = now
+	br.cpuIdleTimeAtStartupCheck = idle
 	next := startupStepInterval
 	for i, at := range [startupMilestoneCount]time.Duration{br.startupSchedule.beginVotingAfter, br.startupSchedule.registerAfter, br.startupSchedule.beginLogLoadAfter, br.startupSchedule.beginFetchingAfter, br.startupSchedule.readyToUnfenceAfter} {
 		switch {
@@ -333,7 +336,8 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	s.cluster.lostDataByBroker[b] = true
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		n, first := rep.log.countOnDisk(durableUpTo), now
+		n := rep.log.countOnDisk(durableUpTo)
+		first := now
 		for n < len(rep.log.entries) && s.cluster.bisectIfMerged(rep, &rep.log.entries[n]) {
 			n = rep.log.countOnDisk(durableUpTo)
 		}

@@ -41,7 +41,8 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	}
 	// Check the recovery time: each log costs 1/600 of the startup time, and each recovery thread
 	// reads 250 MB/s.
-	logs, bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, ThreadCount: 2}), m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, BytesToRecover: 500 * unit.MB, ThreadCount: 2})
+	logs := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, ThreadCount: 2})
+	bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, BytesToRecover: 500 * unit.MB, ThreadCount: 2})
 	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.readyToUnfenceAfter - 2*time.Second).Seconds(), 0.099, 0.101)
 	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.readyToUnfenceAfter - logs.readyToUnfenceAfter).Seconds(), 0.999, 1.001)
 	assertBetween(t, "seconds until the registration of an unclean start", logs.registerAfter.Seconds(), 1.333, 1.334)
@@ -58,7 +59,8 @@ func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 			consumersYAML: consumers,
 			faultsYAML:    "  - {at: 3 s, kind: " + fault + ", target: broker 1, duration: 20 s}\n",
 		}.newRunner(t)
-		startedAt, readyAt := sim.Time(0), sim.Time(0)
+		startedAt := sim.Time(0)
+		readyAt := sim.Time(0)
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			br := &w.net.brokers[0]
 			if e.At > simTime(20*time.Second) {

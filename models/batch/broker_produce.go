@@ -18,7 +18,8 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 	b := int(m.to)
 	acksAll := scenario.Acks(m.acks) == scenario.AcksAll
 	ready := now
-	m.pendingPartitionCount, m.trace.appendedAt = 0, now
+	m.pendingPartitionCount = 0
+	m.trace.appendedAt = now
 	for i := range m.partitions {
 		ready = max(ready, s.appendProducedBatch(now, b, id, int32(i), acksAll))
 	}
@@ -28,7 +29,11 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 		s.cluster.throttleProduce(m, ready)
 		m.trace.servedAt = ready
 		s.cluster.finishRequest(s.producerOf(m.from), m.trace)
-		conn, failed, client, inc, bytes := m.conn, s.hasFailedPartition(m), m.from, m.fromIncarnation, m.bytes
+		conn := m.conn
+		failed := s.hasFailedPartition(m)
+		client := m.from
+		inc := m.fromIncarnation
+		bytes := m.bytes
 		s.net.freeMessage(id)
 		if failed && s.net.processes[client].incarnation == inc {
 			// With acks=0, the broker closes the connection on an error
@@ -156,6 +161,7 @@ func (s *servers) failDelayedRequest(now sim.Time, id msgID, code producer.Produ
 			}
 		}
 	}
-	m.pendingPartitionCount, m.purgatoryID = 0, 0
+	m.pendingPartitionCount = 0
+	m.purgatoryID = 0
 	s.completeDelayedRequest(id, now)
 }

@@ -67,10 +67,12 @@ func (s *servers) purgeCompletedRequests(br *broker) {
 		br.produceTimeoutHeadIndex++
 	}
 	if br.produceTimeoutHeadIndex == len(br.produceTimeoutQueue) {
-		br.produceTimeoutQueue, br.produceTimeoutHeadIndex = br.produceTimeoutQueue[:0], 0
+		br.produceTimeoutQueue = br.produceTimeoutQueue[:0]
+		br.produceTimeoutHeadIndex = 0
 	} else if br.produceTimeoutHeadIndex > 1024 && br.produceTimeoutHeadIndex > len(br.produceTimeoutQueue)/2 {
 		n := copy(br.produceTimeoutQueue, br.produceTimeoutQueue[br.produceTimeoutHeadIndex:])
-		br.produceTimeoutQueue, br.produceTimeoutHeadIndex = br.produceTimeoutQueue[:n], 0
+		br.produceTimeoutQueue = br.produceTimeoutQueue[:n]
+		br.produceTimeoutHeadIndex = 0
 	}
 }
 
@@ -136,10 +138,12 @@ func (s *servers) completeDelayedProduces(now sim.Time, rep *replica) {
 		}
 	}
 	if rep.firstPendingWaitIndex == len(rep.produceWaits) {
-		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
+		rep.produceWaits = rep.produceWaits[:0]
+		rep.firstPendingWaitIndex = 0
 	} else if rep.firstPendingWaitIndex > 256 && rep.firstPendingWaitIndex > len(rep.produceWaits)/2 {
 		n := copy(rep.produceWaits, rep.produceWaits[rep.firstPendingWaitIndex:])
-		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:n], 0
+		rep.produceWaits = rep.produceWaits[:n]
+		rep.firstPendingWaitIndex = 0
 	}
 }
 
@@ -162,14 +166,16 @@ func (s *servers) failDelayedProduces(now sim.Time, rep *replica) {
 			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
+	rep.produceWaits = rep.produceWaits[:0]
+	rep.firstPendingWaitIndex = 0
 }
 
 // setLeaderHint adds the partition's current leader and epoch, according to broker b, to a response
 // (KIP-951).
 func (s *servers) setLeaderHint(p *partitionData, b int) {
 	state := &s.cluster.partitionStates[b*len(s.topology.partitions)+int(p.partition)]
-	p.leader, p.leaderEpoch = kafka.NoBroker, state.LeaderEpoch
+	p.leader = kafka.NoBroker
+	p.leaderEpoch = state.LeaderEpoch
 	if state.Leader != kafka.NoReplica {
 		p.leader = s.cluster.replicaAssignments[p.partition][state.Leader]
 	}

@@ -18,11 +18,15 @@ func (s *servers) selectReadReplica(p *partitionData, b nodeID, member *memberSt
 	if rep.role != roleLeader {
 		return
 	}
-	leader, highest := &rep.leaderState, p.fromOffset-1
+	leader := &rep.leaderState
+	highest := p.fromOffset - 1
 	for i, id := range s.cluster.replicaAssignments[p.partition] {
-		start, end := s.cluster.replicas[s.topology.partitions[p.partition].firstReplica+i].log.startOffset, leader.Followers[i].LogEnd
+		start := s.cluster.replicas[s.topology.partitions[p.partition].firstReplica+i].log.startOffset
+		end := leader.Followers[i].LogEnd
 		if start <= p.fromOffset && end > highest && leader.ISR.Committed.Has(kafka.ReplicaIndex(i)) && s.isInClientRack(nodeID(id)-1, p.partition, member) {
-			highest, p.errorCode, p.leader = end, fetchRedirected, id
+			highest = end
+			p.errorCode = fetchRedirected
+			p.leader = id
 		}
 	}
 }

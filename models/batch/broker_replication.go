@@ -60,7 +60,8 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
 	if len(thread.replicas) == 0 { // Shut down a fetcher that has no partitions (AbstractFetcherManager.shutdownIdleFetcherThreads).
 		s.closeFetchSession(thread)
-		thread.retryAt, thread.busyUntil = 0, 0
+		thread.retryAt = 0
+		thread.busyUntil = 0
 		return
 	}
 	if thread.requestInFlight || now < thread.busyUntil {
@@ -96,13 +97,17 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 		}
 		rep.inNextFetch = false
 		p := appendZero(&m.partitions)
-		p.partition, p.replica, p.fromOffset = rep.partition, r, rep.log.endOffset
-		p.leaderEpoch, p.lastFetchedEpoch = rep.leaderEpoch, rep.log.lastEpoch()
+		p.partition = rep.partition
+		p.replica = r
+		p.fromOffset = rep.log.endOffset
+		p.leaderEpoch = rep.leaderEpoch
+		p.lastFetchedEpoch = rep.log.lastEpoch()
 	}
 	thread.replicasToRequest = rest
 	m.bytes = 120 + 40*int64(len(m.partitions))
 	thread.requestInFlight = true
-	thread.requestSentAt, thread.requestTimeout = now, s.fetchRequestTimeout(thread)
+	thread.requestSentAt = now
+	thread.requestTimeout = s.fetchRequestTimeout(thread)
 	if !thread.sessionEstablished {
 		m.connectTimeout = thread.requestTimeout
 	}
@@ -129,7 +134,8 @@ func (s *servers) retransmitTimerFor(m *message) retransmitTimer {
 
 // releaseBlockedMessages schedules the delivery of messages whose link is no longer partitioned.
 func (s *servers) releaseBlockedMessages(now sim.Time) {
-	kept, timerStarts := s.net.blockedMessages[:0], s.net.retransmitTimerStarts()
+	kept := s.net.blockedMessages[:0]
+	timerStarts := s.net.retransmitTimerStarts()
 	for _, id := range s.net.blockedMessages {
 		m := &s.net.messages[id]
 		if s.net.linkFaults[s.net.linkIndex(m.from, m.to)].blockingFaultCount > 0 {
@@ -140,7 +146,8 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 		var resendAt sim.Time
 		switch br := &s.net.brokers[min(int(m.from), s.topology.brokerCount-1)]; {
 		case m.kind != msgControllerRequest || m.connectTimeout == 0:
-			timer, startedAt := s.retransmitTimerFor(m), m.leftMachineAt
+			timer := s.retransmitTimerFor(m)
+			startedAt := m.leftMachineAt
 			if first, ok := timerStarts[socket{m.conn, m.from}]; ok && m.connectTimeout == 0 {
 				startedAt = first
 			}

@@ -14,7 +14,8 @@ import (
 // the response waits for both parts (KafkaApis.handleShareFetchRequest).
 func (s *servers) onShareRequest(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
-	i, b := s.memberOf(m.from), m.to
+	i := s.memberOf(m.from)
+	b := m.to
 	member := &s.cluster.consumers.members[i]
 	session := &member.share.sessions[b]
 	s.acknowledgeShareRecords(now, i, b, session.sentAcks)
@@ -32,7 +33,8 @@ func (s *servers) onShareRequest(now sim.Time, id msgID) {
 // acquire (DelayedShareFetch.tryComplete).
 func (s *servers) canAnswerShareRequest(now sim.Time, m *message) bool {
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
-	config, available := &member.config.Config, int64(0)
+	config := &member.config.Config
+	available := int64(0)
 	if member.share.sessions[m.to].pendingWrites > 0 {
 		return false
 	}
@@ -57,7 +59,8 @@ func (s *servers) findShareRecords(now sim.Time, member *memberState, p *partiti
 		s.setLeaderHint(p, int(b))
 		return nil
 	}
-	rep, g := &s.cluster.replicas[r], &s.cluster.consumers.groups[member.groupIndex]
+	rep := &s.cluster.replicas[r]
+	g := &s.cluster.consumers.groups[member.groupIndex]
 	x := &g.sharePartitions[p.groupPartition]
 	if rep.leaderEpoch > x.leaderEpoch {
 		s.loadSharePartition(now, x, r)
@@ -84,11 +87,14 @@ func (s *servers) respondToShareRequest(now sim.Time, id msgID) {
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
 	session := &member.share.sessions[m.to]
 	if session.pendingWrites > 0 {
-		m.deadline, member.fetchStateByBroker[m.to].delayedFetchRequest = now, id
+		m.deadline = now
+		member.fetchStateByBroker[m.to].delayedFetchRequest = id
 		return
 	}
 	session.response = session.response[:0]
-	client, bytes, ready := s.cluster.quotas.groups[member.groupIndex], int64(0), max(now, session.writtenAt)
+	client := s.cluster.quotas.groups[member.groupIndex]
+	bytes := int64(0)
+	ready := max(now, session.writtenAt)
 	for k := range m.partitions {
 		p := &m.partitions[(k+session.epoch)%len(m.partitions)]
 		room := min(int64(member.config.Config.FetchMaxBytes), client.MaxFetchResponseBytes()) - bytes
@@ -100,9 +106,11 @@ func (s *servers) respondToShareRequest(now sim.Time, id msgID) {
 	// A throttled response is emptied after its records were acquired, so they stay locked until
 	// their locks expire (KafkaApis.processShareFetchResponse).
 	if client != nil && session.isFetch && s.cluster.throttleFetch(now, client, m, bytes) {
-		session.response, bytes = session.response[:0], 0
+		session.response = session.response[:0]
+		bytes = 0
 	}
-	loadedAt, ready := ready, s.awaitRemoteReads(m, ready)
+	loadedAt := ready
+	ready = s.awaitRemoteReads(m, ready)
 	path := s.net.pathOfFetch(m)
 	path.enter(now, stageSyncCommit) // The response waits until its acknowledgements are stored.
 	path.noteRead(max(now, session.writtenAt), loadedAt, ready)
@@ -114,7 +122,8 @@ func (s *servers) respondToShareRequest(now sim.Time, id msgID) {
 func (s *servers) acquireShareRecords(now sim.Time, m *message, p *partitionData, rep *replica, roomBytes int64) []kafka.Offset {
 	i := s.memberOf(m.from)
 	member := &s.cluster.consumers.members[i]
-	config, x := &member.config.Config, &s.cluster.consumers.groups[member.groupIndex].sharePartitions[p.groupPartition]
+	config := &member.config.Config
+	x := &s.cluster.consumers.groups[member.groupIndex].sharePartitions[p.groupPartition]
 	p.logPosition = rep.log.positionOf(p.fromOffset, rep.log.endPosition()-1)
 	first := &s.cluster.batches[rep.log.entryAt(p.logPosition).batch]
 	limit := min(config.MaxPollRecords-int64(len(member.share.sessions[m.to].response)), max(1, roomBytes*int64(first.recordCount)/int64(first.bytes)))
@@ -136,18 +145,24 @@ func (s *servers) acquireShareRecords(now sim.Time, m *message, p *partitionData
 // (SharePartition.maybeFilterAbortedTransactionalAcquiredRecords).
 func (s *servers) appendShareRecords(m *message, p *partitionData, rep *replica, offsets []kafka.Offset) (bytes int64) {
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
-	session, g := &member.share.sessions[m.to], &s.cluster.consumers.groups[member.groupIndex]
-	p.firstEntryIndex, p.highWatermark = int32(len(m.logEntries)), rep.leaderState.HW
+	session := &member.share.sessions[m.to]
+	g := &s.cluster.consumers.groups[member.groupIndex]
+	p.firstEntryIndex = int32(len(m.logEntries))
+	p.highWatermark = rep.leaderState.HW
 	for position := p.logPosition; len(offsets) > 0; position++ {
 		s.cluster.unpackForRead(rep, offsets[0], 0)
 		position = rep.log.positionOf(offsets[0], position)
 		e := rep.log.entryAt(position)
 		batch := &s.cluster.batches[e.batch]
-		m.logEntries, bytes, p.toOffset = append(m.logEntries, *e), bytes+s.cluster.entryBytes(e), rep.log.offsetAfter(position)
+		m.logEntries = append(m.logEntries, *e)
+		bytes += s.cluster.entryBytes(e)
+		p.toOffset = rep.log.offsetAfter(position)
 		count, _ := slices.BinarySearch(offsets, p.toOffset)
-		r, at := batch.firstRecord, e.baseOffset
+		r := batch.firstRecord
+		at := e.baseOffset
 		for _, offset := range offsets[:count] {
-			r, at = s.cluster.isolateRecord(r, int32(offset-at)), offset
+			r = s.cluster.isolateRecord(r, int32(offset-at))
+			at = offset
 			isRemoved := r >= 0 && s.cluster.isRemoved(e, offset)
 			if isRemoved {
 				s.cluster.countSupersededRecord(member.groupIndex, p.groupPartition, e.batch, r)

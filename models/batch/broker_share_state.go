@@ -80,7 +80,10 @@ func (s *servers) isShareLeader(x *sharePartition, b nodeID) bool {
 // loadSharePartition makes a new leader read a partition's state. It delivers nothing until then.
 func (s *servers) loadSharePartition(now sim.Time, x *sharePartition, leader replicaID) {
 	rep := &s.cluster.replicas[leader]
-	x.leader, x.leaderEpoch, x.isLoaded, x.lockTimerAt = leader, rep.leaderEpoch, false, sim.Never
+	x.leader = leader
+	x.leaderEpoch = rep.leaderEpoch
+	x.isLoaded = false
+	x.lockTimerAt = sim.Never
 	x.Reload()
 	s.cluster.noteLostLocks(now, x, way.ShareLeaderChange)
 	s.queueShareStateRequest(now, rep.broker, shareStateRequest{partition: x, leaderEpoch: x.leaderEpoch})
@@ -100,7 +103,8 @@ func (s *servers) acknowledgeShareRecords(now sim.Time, i memberID, b nodeID, ac
 		slices.SortStableFunc(acks, func(a, b shareAck) int { return cmp.Compare(a.partition, b.partition) })
 	}
 	for len(acks) > 0 {
-		x, first := &s.cluster.consumers.groups[m.groupIndex].sharePartitions[acks[0].partition], len(s.share.acks)
+		x := &s.cluster.consumers.groups[m.groupIndex].sharePartitions[acks[0].partition]
+		first := len(s.share.acks)
 		for ; len(acks) > 0 && acks[0].partition == x.index; acks = acks[1:] {
 			s.share.acks = append(s.share.acks, acks[0].Acknowledgement)
 		}
@@ -135,7 +139,8 @@ func (s *servers) applyStoredAcks(now sim.Time) {
 		r.partition.CompleteWrite(r.acks, true)
 		s.onShareStateStored(now, r.partition, start)
 	}
-	s.share.stored, s.share.acks = s.share.stored[:0], s.share.acks[:0]
+	s.share.stored = s.share.stored[:0]
+	s.share.acks = s.share.acks[:0]
 }
 
 // onShareStateRetry continues a waiting request of broker b to a share coordinator.
@@ -189,7 +194,8 @@ func (s *servers) completeShareStateRequest(now sim.Time, b nodeID, r *shareStat
 			x.ArchiveBefore(s.shareStartOffset(now, x))
 			s.noteShareStart(now, x)
 		}
-		x.isLoaded, x.hasStarted = true, true
+		x.isLoaded = true
+		x.hasStarted = true
 		s.onSharePartitionChanged(now, x)
 	default:
 		x.leaderEpoch-- // The next fetch starts another read.
@@ -204,7 +210,8 @@ func (s *servers) completeShareStateRequest(now sim.Time, b nodeID, r *shareStat
 // shareStartOffset applies share.auto.offset.reset to a partition without stored state
 // (SharePartition.startOffsetDuringInitialization).
 func (s *servers) shareStartOffset(now sim.Time, x *sharePartition) kafka.Offset {
-	config, rep := &s.topology.spec.Groups[x.group].Config, &s.cluster.replicas[x.leader]
+	config := &s.topology.spec.Groups[x.group].Config
+	rep := &s.cluster.replicas[x.leader]
 	if config.ResetEarliest {
 		return rep.log.startOffset
 	}

@@ -16,7 +16,10 @@ type remoteFetch struct {
 // readRemoteSegment reads up to maxBytes at an offset below the local log start. It returns the offset
 // up to which the response can have records: the end of the segment, or from if the read fails.
 func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes int64) kafka.Offset {
-	now, f, cluster, b := s.engine.Now(), &s.tiered.fetch, s.topology.clusterOf(rep.broker).Cluster, int(rep.broker)
+	now := s.engine.Now()
+	f := &s.tiered.fetch
+	cluster := s.topology.clusterOf(rep.broker).Cluster
+	b := int(rep.broker)
 	if f.readCount >= tiered.MaxPartitionsPerFetch(cluster) || maxBytes <= 0 && f.readCount > 0 {
 		return from
 	}
@@ -33,7 +36,8 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 			break
 		}
 	}
-	at, outcome := now, tiered.ReadRejected
+	at := now
+	outcome := tiered.ReadRejected
 	if !s.isObjectStoreDown(rep.broker) {
 		at, outcome = s.tiered.brokers[b].readers.Read(now, cluster, tiered.SegmentID{Partition: rep.partition, End: end}, bytes)
 	}
@@ -59,7 +63,9 @@ func (s *servers) awaitRemoteReads(m *message, ready sim.Time) sim.Time {
 	if s.tiered == nil || s.tiered.fetch.readCount == 0 {
 		return ready
 	}
-	f, counts, member := s.tiered.fetch, &s.tiered.counts, &s.cluster.consumers.members[s.memberOf(m.from)]
+	f := s.tiered.fetch
+	counts := &s.tiered.counts
+	member := &s.cluster.consumers.members[s.memberOf(m.from)]
 	s.tiered.fetch = remoteFetch{}
 	for k := range m.partitions {
 		p := &m.partitions[k]

@@ -76,7 +76,8 @@ func (s *servers) startTieredStorage() {
 // Each starts at a random point of its active segment.
 func (s *servers) fillTieredLogs() {
 	s.tiered.priorData = make([]tiered.PriorData, len(s.topology.partitions))
-	spec, now := s.topology.originalSpec, sim.Time(prologueDuration)
+	spec := s.topology.originalSpec
+	now := sim.Time(prologueDuration)
 	for t, rate := range spec.PriorWriteRatesByTopic() {
 		topic := &s.topology.topics[t]
 		random := rng.New(s.seed, "topic/"+topic.name, "segment phases")
@@ -140,7 +141,8 @@ func (s *servers) bytesOfEntries(entries []logEntry) (bytes int64) {
 // deleteLocalSegments applies the local retention of a tiered topic. An active segment that exceeds it
 // is rolled, so that it can be uploaded (UnifiedLog.deletableSegments).
 func (s *servers) deleteLocalSegments(now sim.Time, rep *replica, config *scenario.TopicConfig) {
-	log, t := &rep.log, &rep.log.tiers
+	log := &rep.log
+	t := &rep.log.tiers
 	maxAge, maxBytes := config.LocalRetention()
 	before := t.prior.Bytes()
 	t.prior.Trim(now, log.localBytes()-before, maxAge, maxBytes)
@@ -151,13 +153,15 @@ func (s *servers) deleteLocalSegments(now sim.Time, rep *replica, config *scenar
 	uploaded := s.uploadedSegments(rep, min(t.knownUploadEnd, rep.highWatermark))
 	if end := uploaded.DeletableLocally(now, config, t.localStart, log.localBytes()).End(); end > t.localStart {
 		bytes := s.bytesOfEntries(log.entriesBetween(t.localStart, end))
-		t.localStart, t.remoteOnlyBytes = end, t.remoteOnlyBytes+bytes
+		t.localStart = end
+		t.remoteOnlyBytes += bytes
 		log.deletedFiles.obsoleteBytes += bytes + t.removePriorData()
 	}
 	if n := len(log.entries); n > 0 && log.endOffset <= rep.highWatermark {
 		rest := tiered.Segment{Bytes: log.localBytes(), Newest: s.cluster.batches[log.entries[n-1].batch].maxTimestamp}
 		if rest.Exceeds(now, rest.Bytes, maxAge, maxBytes) {
-			t.rolledAt, log.activeSegmentBytes = log.endOffset, 0
+			t.rolledAt = log.endOffset
+			log.activeSegmentBytes = 0
 		}
 	}
 }
@@ -178,7 +182,9 @@ func (s *servers) skipTieredSegments(now sim.Time, thread *fetcher, r replicaID)
 		s.backOffReplica(now, r)
 		return 0
 	}
-	log, oldEnd, start := &rep.log, rep.log.endOffset, max(leader.log.startOffset, leader.log.tiers.localStart)
+	log := &rep.log
+	oldEnd := rep.log.endOffset
+	start := max(leader.log.startOffset, leader.log.tiers.localStart)
 	if log.sizeBytes+log.tiers.prior.Bytes() == 0 && tiered.SkipsUploadedSegments(s.topology.clusterOf(rep.broker).Cluster) {
 		start = max(start, s.uploadedSegments(leader, leader.highWatermark).End())
 	}
@@ -190,7 +196,9 @@ func (s *servers) skipTieredSegments(now sim.Time, thread *fetcher, r replicaID)
 		log.append(e.leaderEpoch, e.batch, b.recordCount, int64(b.bytes), 0)
 	}
 	log.tiers = logTiers{localStart: start, remoteOnlyBytes: log.sizeBytes, knownUploadEnd: start}
-	log.activeSegmentBytes, log.flushedOffset, rep.highWatermark = 0, start, start
+	log.activeSegmentBytes = 0
+	log.flushedOffset = start
+	rep.highWatermark = start
 	s.logFollowerAppend(now, rep, oldEnd)
 	s.includeInNextFetch(r)
 	return 2 * s.topology.clusterOf(rep.broker).ObjectStore.Latency // The epochs and the producer state take one request each.

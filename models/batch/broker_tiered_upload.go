@@ -70,7 +70,8 @@ func (s *servers) onRemoteLogTasks(now sim.Time, b nodeID) {
 
 // expireRemoteSegments applies the total retention to the uploaded segments of a leader's log.
 func (s *servers) expireRemoteSegments(now sim.Time, rep *replica, uploaded tiered.RemoteLog) {
-	config, prior := s.tieredConfigOf(rep), &s.tiered.priorData[rep.partition]
+	config := s.tieredConfigOf(rep)
+	prior := &s.tiered.priorData[rep.partition]
 	prior.Trim(now, rep.log.sizeBytes, config.RetentionTime, config.RetentionBytes)
 	end := uploaded.Expired(now, config, rep.log.sizeBytes+prior.Bytes()).End()
 	if prior.Segments == 0 && end > 0 && end <= rep.highWatermark {
@@ -152,11 +153,14 @@ func (s *servers) advanceCopyTask(now sim.Time, m *remoteLogManager, t *copyTask
 
 // segmentAt returns the segment of a log that begins at start, and reports whether it has been rolled.
 func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment, isClosed bool) {
-	config, rolledAt, first := s.tieredConfigOf(rep), rep.log.tiers.rolledAt, sim.Time(0)
+	config := s.tieredConfigOf(rep)
+	rolledAt := rep.log.tiers.rolledAt
+	first := sim.Time(0)
 	x.Start = start
 	if start == 0 {
 		prior := &s.tiered.priorData[rep.partition]
-		x.Bytes, first = prior.HeadBytes, prior.RolledAt
+		x.Bytes = prior.HeadBytes
+		first = prior.RolledAt
 	}
 	for i, e := range rep.log.entriesBetween(start, rep.log.endOffset) {
 		b := &s.cluster.batches[e.batch]
@@ -169,7 +173,10 @@ func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment,
 			}
 			return x, true
 		}
-		x.End, x.Bytes, x.Newest, x.LastEpoch = e.baseOffset+kafka.Offset(b.recordCount), x.Bytes+int64(b.bytes), max(x.Newest, timestamp), e.leaderEpoch
+		x.End = e.baseOffset + kafka.Offset(b.recordCount)
+		x.Bytes += int64(b.bytes)
+		x.Newest = max(x.Newest, timestamp)
+		x.LastEpoch = e.leaderEpoch
 		if x.End == rolledAt {
 			return x, true
 		}
@@ -181,7 +188,8 @@ func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment,
 func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 	bytes, loadedAt := s.loadPriorChunk(now, rep, t)
 	s.cluster.unpackForRead(rep, t.sentUpTo, uploadChunkBytes)
-	entries, n := rep.log.entriesBetween(t.sentUpTo, t.segment.End), 0
+	entries := rep.log.entriesBetween(t.sentUpTo, t.segment.End)
+	n := 0
 	for ; n < len(entries) && bytes < uploadChunkBytes; n++ {
 		bytes += int64(s.cluster.batches[entries[n].batch].bytes)
 	}
@@ -193,7 +201,8 @@ func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 	s.net.brokers[b].bytesOut += bytes
 	inMemoryAt, diskBytes := s.loadBatchesIntoMemory(now, rep, entries[:n])
 	use := s.net.usage.of(rep.broker, uploadUser)
-	use.networkBytes, use.diskBytes = use.networkBytes+bytes, use.diskBytes+diskBytes
+	use.networkBytes += bytes
+	use.diskBytes += diskBytes
 	t.dueAt = max(loadedAt, now.Add(s.topology.clusterOf(rep.broker).ObjectStore.Throughput.TransferTime(unit.Bytes(bytes))), inMemoryAt,
 		s.net.machines.SpendCPUHandlingResponse(b, now, bytes, 0, 0), s.net.machines.SendOnNIC(b, now, bytes))
 }
@@ -201,7 +210,8 @@ func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 // loadPriorChunk takes the next chunk of an upload from the data that precedes the run, and returns its
 // size and when it is in memory. The broker's logs are assumed to have shared the page cache equally.
 func (s *servers) loadPriorChunk(now sim.Time, rep *replica, t *copyTask) (int64, sim.Time) {
-	b, bytes := int(rep.broker), min(uploadChunkBytes, t.unsentPriorBytes)
+	b := int(rep.broker)
+	bytes := min(uploadChunkBytes, t.unsentPriorBytes)
 	t.unsentPriorBytes -= bytes
 	newerBytes := t.unsentPriorBytes + rep.log.sizeBytes
 	if bytes == 0 || newerBytes < s.net.machines.PageCacheSize(b)/int64(len(s.cluster.replicasByBroker[b])) {

@@ -51,7 +51,9 @@ type transaction struct {
 // partition, before anything is appended (TransactionMetadata.prepareAddPartitions).
 func (t *transaction) begin(now sim.Time) {
 	if t.startedAt == sim.Never {
-		t.startedAt, t.epochAtBegin, t.batches = now, t.producerEpoch, t.batches[:0]
+		t.startedAt = now
+		t.epochAtBegin = t.producerEpoch
+		t.batches = t.batches[:0]
 	}
 }
 
@@ -177,7 +179,8 @@ func (s *servers) resetTransactions() {
 			partitions := len(s.topology.partitions)
 			s.cluster.transactions = transactionTable{make([]transaction, len(s.cluster.producers)), make([][]txnFirstOffset, partitions), make([]kafka.LeaderEpoch, partitions), make([][]txnRelease, partitions)}
 			for k := range s.cluster.transactions.byProducer {
-				s.cluster.transactions.byProducer[k].startedAt, s.cluster.transactions.byProducer[k].unresponsiveCoordinator = sim.Never, -1
+				s.cluster.transactions.byProducer[k].startedAt = sim.Never
+				s.cluster.transactions.byProducer[k].unresponsiveCoordinator = -1
 			}
 		}
 		pp := &s.topology.producers[i]
@@ -210,7 +213,8 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 	case !hasLeader:
 		return nil, txnCoordinatorUnavailable
 	case s.isUnresponsiveTo(leader.broker, from):
-		t.unresponsiveCoordinator, t.unresponsiveSince = leader.broker, now
+		t.unresponsiveCoordinator = leader.broker
+		t.unresponsiveSince = now
 		return nil, txnCoordinatorUnresponsive
 	case !s.canCommitWrites(leader):
 		return nil, txnCoordinatorUnavailable
@@ -263,7 +267,8 @@ func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Durat
 // drawReplicationDelay draws the time to commit a small record: until every in-sync follower has
 // received it and sent its next fetch.
 func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
-	longest, base := time.Duration(0), int(leader.firstReplica)
+	longest := time.Duration(0)
+	base := int(leader.firstReplica)
 	for k := range leader.leaderState.Followers {
 		f := &s.cluster.replicas[base+k]
 		if f == leader || !leader.leaderState.ISR.Committed.Has(f.indexInAssignment) {
@@ -339,7 +344,8 @@ func (s *servers) arePartitionsInTxn(i producerID, m *message) bool {
 // addBatchToTxn adds a batch that a leader appends at offset to its producer's transaction. An
 // append by a leader that has already been replaced does not affect the last stable offset.
 func (s *servers) addBatchToTxn(rep *replica, id batchID, offset kafka.Offset) {
-	b, t := &s.cluster.batches[id], &s.cluster.transactions
+	b := &s.cluster.batches[id]
+	t := &s.cluster.transactions
 	if !s.cluster.producers[b.producer].config.Transactional {
 		return
 	}
@@ -382,7 +388,8 @@ func (s *servers) commitTransaction(now sim.Time, i producerID) (respondAt sim.T
 // which starts at the time from. Consumers see the outcome once the last marker is committed.
 func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit bool) {
 	t := &s.cluster.transactions.byProducer[i]
-	t.markersPending, t.isCommitDecision = true, commit
+	t.markersPending = true
+	t.isCommitDecision = commit
 	t.producerEpoch++
 	longest := time.Duration(0)
 	if coordinator, known := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition); known {
@@ -421,7 +428,8 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 		s.engine.Schedule(now.Add(retryDelay), evWriteTxnMarkers, sim.Entity(i), 0)
 		return
 	}
-	t.startedAt, t.markersPending = sim.Never, false
+	t.startedAt = sim.Never
+	t.markersPending = false
 }
 
 // onTxnTimeoutCheck aborts a producer's transaction if it is older than transaction.timeout.ms

@@ -58,7 +58,8 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 	case err != groups.NoGroupError:
 		return 0, txnOffsetsRejected
 	}
-	t.consumerOffsets, t.offsetsLocation = append(t.consumerOffsets[:0], m.txnOffsets...), txnOffsetsLocation{}
+	t.consumerOffsets = append(t.consumerOffsets[:0], m.txnOffsets...)
+	t.offsetsLocation = txnOffsetsLocation{}
 	wait = s.drawRequestRoundTrip(now, m.node, g.coordinator) + s.drawReplicationDelay(leader)
 	return wait + s.drawAddOffsetsDelay(now, m), txnOffsetsAccepted
 }

@@ -24,7 +24,9 @@ func (cl *clients) sendGroupRequest(now sim.Time, i memberID, r *groups.GroupReq
 	cl.cluster.consumers.coordinatorCalls[call] = coordinatorCall{request: *r}
 	id := cl.net.newMessage(msgGroupRequest, m.node, m.coordinator)
 	msg := &cl.net.messages[id]
-	msg.requestSubtype, msg.groupPayloadID, msg.bytes = groupMembershipRequest, call, groupRequestBytes
+	msg.requestSubtype = groupMembershipRequest
+	msg.groupPayloadID = call
+	msg.bytes = groupRequestBytes
 	cl.addressToCoordinator(m, msg)
 	if r.Kind != groups.JoinGroup && r.Kind != groups.SyncGroup { // franz-go sends JoinGroup and SyncGroup on a separate connection
 		cl.attachToKgoConn(now, i, id)
@@ -88,7 +90,9 @@ func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64
 	}
 	requestID := cl.sendCommit(now, i, &request, parts)
 	if awaited {
-		m.calls.commitSentAt, m.calls.coordinator, m.calls.followsHeartbeat = now, m.coordinator, m.stateMachine.HasUnansweredHeartbeat()
+		m.calls.commitSentAt = now
+		m.calls.coordinator = m.coordinator
+		m.calls.followsHeartbeat = m.stateMachine.HasUnansweredHeartbeat()
 		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, requestID)
 	}
 	return requestID
@@ -104,7 +108,8 @@ func (cl *clients) sendCommit(now sim.Time, i memberID, request *groups.GroupReq
 	cl.net.lastRequestID++
 	call := cl.servers.newGroupPayload()
 	cl.cluster.consumers.coordinatorCalls[call] = coordinatorCall{request: *request}
-	msg.groupPayloadID, msg.requestNumber = call, cl.net.lastRequestID
+	msg.groupPayloadID = call
+	msg.requestNumber = cl.net.lastRequestID
 	cl.addressToCoordinator(m, msg)
 	msg.bytes = groupRequestBytes + 20*int64(len(msg.partitions))
 	cl.attachToKgoConn(now, i, id)

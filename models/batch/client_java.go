@@ -31,7 +31,8 @@ type javaConn struct {
 
 // reset clears all connection state, as when the consumer's process starts.
 func (j *javaClient) reset() {
-	j.metadataBroker, j.findCoordinatorBroker = -1, -1
+	j.metadataBroker = -1
+	j.findCoordinatorBroker = -1
 	for b := range j.conns {
 		j.conns[b] = javaConn{incarnation: notConnected}
 	}
@@ -40,7 +41,9 @@ func (j *javaClient) reset() {
 // onResponse marks the connection to broker b as ready and clears its failure counts.
 func (j *javaClient) onResponse(b nodeID) {
 	if n := &j.conns[b]; n.incarnation != notConnected {
-		n.hasResponded, n.reconnectBackoffCount, n.failedConnectCount = true, 0, 0
+		n.hasResponded = true
+		n.reconnectBackoffCount = 0
+		n.failedConnectCount = 0
 	}
 }
 
@@ -56,7 +59,9 @@ func (j *javaClient) onDisconnect(now sim.Time, b nodeID, c *scenario.ConsumerCo
 	} else {
 		n.failedConnectCount++
 	}
-	n.incarnation, n.hasResponded, n.lastAttemptAt = notConnected, false, now
+	n.incarnation = notConnected
+	n.hasResponded = false
+	n.lastAttemptAt = now
 	n.nextConnectAttemptAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.reconnectBackoffCount))
 	n.reconnectBackoffCount++
 }
@@ -99,7 +104,8 @@ func (cl *clients) getOrOpenJavaConn(now sim.Time, m *memberState, b nodeID) bro
 	n := &m.java.conns[b]
 	to := brokerConn{broker: b, connectionID: -1, readyAt: now, requestTimeout: m.config.Config.RequestTimeout}
 	if n.incarnation == notConnected {
-		n.incarnation, n.lastAttemptAt = cl.net.incarnationOf(b), now
+		n.incarnation = cl.net.incarnationOf(b)
+		n.lastAttemptAt = now
 		for range 4 {
 			to.readyAt = to.readyAt.Add(cl.net.drawOneWayDelay(m.node, b, int32(m.node)))
 		}

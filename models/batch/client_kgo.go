@@ -98,7 +98,8 @@ func (cl *clients) attachToKgoConn(now sim.Time, i memberID, id msgID) {
 	msg := &cl.net.messages[id]
 	cl.net.attachToConnection(id, cl.kgoConnID(now, m, msg.to))
 	p := &m.kgo.conns[msg.to]
-	p.incarnation, p.lastUsedAt = msg.toIncarnation, now
+	p.incarnation = msg.toIncarnation
+	p.lastUsedAt = now
 }
 
 // kgoConnID returns the network ID of a franz-go consumer's general-purpose connection to broker b.

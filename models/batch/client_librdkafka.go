@@ -66,7 +66,8 @@ func (cl *clients) trackPrefetchedSize(m *memberState, b *batchState) {
 	if b.firstRecord < 0 {
 		return
 	}
-	size, mean := float64(b.bytes-headerBytes)/float64(b.recordCount)/cl.cluster.producers[b.producer].config.CompressionRatio, &m.librdkafka.meanRecordBytes
+	size := float64(b.bytes-headerBytes) / float64(b.recordCount) / cl.cluster.producers[b.producer].config.CompressionRatio
+	mean := &m.librdkafka.meanRecordBytes
 	if *mean == 0 {
 		*mean = size
 	}
@@ -78,7 +79,8 @@ func (cl *clients) trackPrefetchedSize(m *memberState, b *batchState) {
 // (rd_kafka_toppar_fetch_decide).
 func (cl *clients) prefetch(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	c, queued := &m.config.Config.Librdkafka, m.prefetchedRecordCount()
+	c := &m.config.Config.Librdkafka
+	queued := m.prefetchedRecordCount()
 	if m.isWaitingInPoll { // A batch call has already taken these records from the queue.
 		queued -= m.config.Config.MaxPollRecords
 	}
@@ -106,14 +108,17 @@ func (cl *clients) prefetch(now sim.Time, i memberID) {
 // Only the loss of a working connection causes an immediate metadata refresh (rd_kafka_broker_fail).
 func (cl *clients) backOffPrefetch(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	c, s, reconnect := &m.config.Config, &m.fetchStateByBroker[b], &m.librdkafka.reconnectBackoffs[b]
+	c := &m.config.Config
+	s := &m.fetchStateByBroker[b]
+	reconnect := &m.librdkafka.reconnectBackoffs[b]
 	urgency := refreshMetadataNow
 	s.nextFetchAt = now.Add(max(c.Librdkafka.FetchErrorBackoff, minRequestInterval))
 	s.consecutiveFailures++
 	if s.consecutiveFailures > 1 {
 		reconnect.Advance(s.sentAt, &m.backoffRandom, c.ReconnectBackoff, c.ReconnectBackoffMax)
 		reconnect.Advance(now, &m.backoffRandom, c.ReconnectBackoff, c.ReconnectBackoffMax)
-		s.nextFetchAt, urgency = reconnect.Until, refreshMetadataLater
+		s.nextFetchAt = reconnect.Until
+		urgency = refreshMetadataLater
 	}
 	cl.engine.Schedule(s.nextFetchAt, evConsumerFetchRetry, m.node, int64(b))
 	cl.refreshMetadata(now, i, urgency)
@@ -141,7 +146,8 @@ func updateLibrdkafkaLeaders(m *memberState, views iter.Seq2[int32, *producer.Pa
 		if !m.java.conns[b].isMissingFromMetadata {
 			continue
 		}
-		m.librdkafka.reconnectBackoffs[b], m.fetchStateByBroker[b].nextFetchAt = producer.ReconnectBackoff{}, 0
+		m.librdkafka.reconnectBackoffs[b] = producer.ReconnectBackoff{}
+		m.fetchStateByBroker[b].nextFetchAt = 0
 		losesRace := producer.ForgetsNewLeader(&m.backoffRandom)
 		for partition, leader := range m.leaderByPartition {
 			if losesRace && leader == nodeID(b) {
@@ -180,13 +186,15 @@ func (m *memberState) hasUnreachableLeader() bool {
 
 // startBatchCall starts the timeout of a call such as consume(500).
 func (c *librdkafkaConsumer) startBatchCall(now sim.Time) {
-	c.callEndsAt, c.isCallTimerSet = now.Add(scenario.BatchCallTimeout), false
+	c.callEndsAt = now.Add(scenario.BatchCallTimeout)
+	c.isCallTimerSet = false
 }
 
 // waitForFullBatch reports whether a batch call keeps waiting although records are available, and
 // schedules its timeout if so (rd_kafka_q_serve_rkmessages).
 func (cl *clients) waitForFullBatch(now sim.Time, m *memberState) bool {
-	c, limit := &m.librdkafka, m.config.Config.MaxPollRecords
+	c := &m.librdkafka
+	limit := m.config.Config.MaxPollRecords
 	if limit == 1 || m.prefetchedRecordCount() >= limit {
 		return false
 	}

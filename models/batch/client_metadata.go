@@ -27,7 +27,8 @@ const metadataRequestBytes = 100
 // broker that its state machine has chosen. All other clients pick a broker themselves.
 func (cl *clients) requestMetadata(now sim.Time, node nodeID, chosen kafka.BrokerID) {
 	if k := cl.kgoClientOf(node); k != nil {
-		k.failedMetadataAttempts, k.firstMetadataAttemptAt = 0, now
+		k.failedMetadataAttempts = 0
+		k.firstMetadataAttemptAt = now
 	}
 	cl.sendMetadataRequest(now, node, chosen)
 }
@@ -39,7 +40,8 @@ func (cl *clients) sendMetadataRequest(now sim.Time, node nodeID, chosen kafka.B
 	id := cl.net.newMessage(msgMetadata, node, to.broker)
 	cl.net.attachToConnection(id, to.connectionID)
 	m := &cl.net.messages[id]
-	m.toIncarnation, m.connectTimeout = to.incarnation, to.dialTimeout
+	m.toIncarnation = to.incarnation
+	m.connectTimeout = to.dialTimeout
 	m.bytes = metadataRequestBytes
 	m.requestNumber = cl.metadataRequestNumbers[node]
 	cl.engine.Schedule(now.Add(to.requestTimeout), evMetadataTimeout, node, m.requestNumber)
@@ -159,8 +161,11 @@ func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 	}
 	id := cl.net.newMessage(msgGroupRequest, m.node, to.broker)
 	msg := &cl.net.messages[id]
-	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
-	msg.requestSubtype, msg.groupPayloadID, msg.bytes = groupFindCoordinator, cl.servers.newGroupPayload(), 100
+	msg.toIncarnation = to.incarnation
+	msg.connectTimeout = to.dialTimeout
+	msg.requestSubtype = groupFindCoordinator
+	msg.groupPayloadID = cl.servers.newGroupPayload()
+	msg.bytes = 100
 	msg.requestNumber = m.findCoordinatorID
 	cl.engine.Schedule(now.Add(to.requestTimeout), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
 	cl.net.send(id, to.readyAt)
@@ -220,7 +225,8 @@ func (cl *clients) requestedTopics(node nodeID) []int {
 // onMetadataReply handles a metadata response at a producer or consumer.
 func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
-	node, from := m.to, m.from
+	node := m.to
+	from := m.from
 	if m.requestNumber != cl.metadataRequestNumbers[node] {
 		cl.net.freeMessage(id)
 		return

@@ -16,7 +16,8 @@ type brokerRotation struct {
 
 // reset clears the broker list and picks a random seed broker, as when the client's process starts.
 func (r *brokerRotation) reset() {
-	r.brokers, r.brokersLeftInCycle = r.brokers[:0], r.brokersLeftInCycle[:0]
+	r.brokers = r.brokers[:0]
+	r.brokersLeftInCycle = r.brokersLeftInCycle[:0]
 	r.lastSeedBroker = r.seeds.firstBroker + nodeID(r.random.IntN(r.seeds.brokerCount()))
 }
 
@@ -25,7 +26,8 @@ func (r *brokerRotation) reset() {
 // broker.
 func (r *brokerRotation) next() (b nodeID, seed bool) {
 	if n := len(r.brokersLeftInCycle); n > 0 {
-		b, r.brokersLeftInCycle = r.brokersLeftInCycle[n-1], r.brokersLeftInCycle[:n-1]
+		b = r.brokersLeftInCycle[n-1]
+		r.brokersLeftInCycle = r.brokersLeftInCycle[:n-1]
 		return b, false
 	}
 	r.lastSeedBroker = r.seeds.brokerAfter(r.lastSeedBroker)

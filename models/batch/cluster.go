@@ -132,7 +132,8 @@ func (c *cluster) measureLag(now sim.Time, group int) (lag int64, oldest time.Du
 		if at := c.processedOffset(g, int32(partitionIndex)); rep.highWatermark > at {
 			lag += max(0, int64(rep.highWatermark-at)-g.processedOutOfTurn(partitionIndex))
 			if age := c.recordAge(now, rep, at); age > oldest {
-				oldest, oldestIn = age, groupPartitionID(partitionIndex)
+				oldest = age
+				oldestIn = groupPartitionID(partitionIndex)
 			}
 		}
 	}

@@ -171,7 +171,8 @@ func (c *cluster) closeElectionLossWindows(now sim.Time, r replicaID, knownEpoch
 	v := &c.metrics.partitions[c.replicas[r].partition]
 	for i := range v.electionLossWindows {
 		if window := &v.electionLossWindows[i]; window.oldLeaderReplica == r && window.successorEpoch <= knownEpoch {
-			window.to, window.oldLeaderReplica = now, -1
+			window.to = now
+			window.oldLeaderReplica = -1
 		}
 	}
 }
@@ -201,7 +202,8 @@ func (c *cluster) checkLossIsExplained(b *batchState) {
 // mayHaveLostBatch reports whether a fault injected in this run could have caused the loss of a
 // batch.
 func (c *cluster) mayHaveLostBatch(now sim.Time, b *batchState) bool {
-	v, unclean := &c.metrics.partitions[b.partition], c.hadUncleanElection[b.partition]
+	v := &c.metrics.partitions[b.partition]
+	unclean := c.hadUncleanElection[b.partition]
 	fate := guarantee.RecordReplicaHistory{
 		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariantCheckState.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,
 		LeaderReplaced: c.isInElectionLossWindow(now, b), AllElectionsClean: !unclean,

@@ -47,7 +47,8 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 					end = replicaAt(w, 0, 2).log.endOffset
 				}
 			})
-			lost, bound := o.metricValue("records.lost.acked"), o.metricValue("loss.bound.acked")
+			lost := o.metricValue("records.lost.acked")
+			bound := o.metricValue("loss.bound.acked")
 			if leaderBrokerID(&s.runner.world, 0) != 2 {
 				assertBetween(t, c.name+": lost without a successor", lost, 0, 0)
 				continue
@@ -120,7 +121,8 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 	const second, third = 1, 2 // the leader epochs in which brokers 2 and 3 lead
 	lateLosses := 0
 	for i := range effort.ByTestMode(10, 25, 100) {
-		deposed, ledAfter := false, false
+		deposed := false
+		ledAfter := false
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			successor := replicaAt(w, 0, 2)
 			deposed = deposed || w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second)

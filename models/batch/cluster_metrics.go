@@ -116,7 +116,8 @@ func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome produce
 		r.failed = append(r.failed, id)
 		return
 	}
-	n, loss := c.records[id].count, mishap{failureWay(outcome), at.first}
+	n := c.records[id].count
+	loss := mishap{failureWay(outcome), at.first}
 	if c.producers[i].down {
 		loss.way = way.ProducerDown
 	}
@@ -177,7 +178,8 @@ func (c *cluster) closeAckGap(now sim.Time, p kafka.PartitionID, done batchID) {
 		c.recordStall(now, p, from, done)
 	}
 	if gap := now.Sub(from); gap > v.longestAckGap {
-		v.longestAckGap, v.longestAckGapStart = gap, from
+		v.longestAckGap = gap
+		v.longestAckGapStart = from
 	}
 	v.ackGapStart = now
 }
@@ -336,7 +338,8 @@ func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch)
 	}
 	end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount)
 	if v.lastAckedBatch == noBatch || end > v.lastAckedEndOffset {
-		v.lastAckedBatch, v.lastAckedEndOffset = p.batch, end
+		v.lastAckedBatch = p.batch
+		v.lastAckedEndOffset = end
 	}
 }
 
@@ -348,7 +351,8 @@ func (c *cluster) resetPartitionMetrics() {
 		v := &c.metrics.partitions[i]
 		v.leaderFailedAt = sim.Never
 		v.underMinISRPeriod = noUnboundedFollowerLagPeriod()
-		v.isrProposedAt, v.outOfSyncSince = sim.Never, sim.Never
+		v.isrProposedAt = sim.Never
+		v.outOfSyncSince = sim.Never
 		v.uncleanElectionLossRange = emptyLossTimeRange()
 		v.healthUpdatedAt = sim.Time(prologueDuration)
 		v.lastAckedBatch = noBatch

@@ -50,7 +50,8 @@ func (c *cluster) throttleProduce(m *message, ready sim.Time) {
 	if client == nil {
 		return
 	}
-	b, now := int(m.to), c.engine.Now()
+	b := int(m.to)
+	now := c.engine.Now()
 	m.throttleTime = client.RecordProduce(now, c.topology.serverID(m.to)-1, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.partitions)), c.net.machines.requestThreadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
 	c.logThrottling(now, m.throttleTime)
 	c.net.connections.all[m.conn].throttledUntil = ready.Add(m.throttleTime)
@@ -77,7 +78,8 @@ func (c *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, 
 		if p.endEntryIndex > p.firstEntryIndex {
 			p.toOffset = 0
 		}
-		p.firstEntryIndex, p.endEntryIndex = 0, 0
+		p.firstEntryIndex = 0
+		p.endEntryIndex = 0
 	}
 	return true
 }

@@ -73,7 +73,8 @@ func newReadWaitMeters(p *topology) (r readWaitMeters) {
 
 // addGroup adds the meter of a group's lag, whose peak is always explained, and finds those of its deliveries.
 func (r *readWaitMeters) addGroup(p *topology, group int, topicLabels []string) {
-	spec, deliveryByTopic := p.specWithStandbyGroups, r.deliveryBySubscription[p.groups[group].firstSubscriptionIndex:]
+	spec := p.specWithStandbyGroups
+	deliveryByTopic := r.deliveryBySubscription[p.groups[group].firstSubscriptionIndex:]
 	label := metricname.OfGroup(spec.Groups[group].Name)
 	lag := r.meterOf(metricname.LagTime + label)
 	if lag == nil {
@@ -91,7 +92,8 @@ func (r *readWaitMeters) addGroup(p *topology, group int, topicLabels []string) 
 
 // observeLag records the waits of a group's oldest unprocessed record, which is in partition k.
 func (c *cluster) observeLag(now sim.Time, group int, k groupPartitionID, age time.Duration) {
-	r, g := &c.metrics.readWaits, &c.consumers.groups[group]
+	r := &c.metrics.readWaits
+	g := &c.consumers.groups[group]
 	g.waits.needsScan = g.waits.needsScan || age >= metricSampleInterval
 	meters := r.lagByGroup[group : group+1]
 	if c.explainsOnlyStalls() || !meters.sample(now.Add(-age), now) {
@@ -120,10 +122,13 @@ func (c *cluster) observeDelivery(meters waitMeters, at sim.Time, m *memberState
 // setOrigin identifies the record of an observation and, if the meters need them, the broker and service that it
 // waited for.
 func (c *cluster) setOrigin(meters waitMeters, o *wait.Observation, group int, r *polledRecord) {
-	t, b := c.topology, &c.batches[r.batch]
+	t := c.topology
+	b := &c.batches[r.batch]
 	topic := &t.topics[t.partitions[b.partition].topicIndex]
-	o.Origin.Cluster, o.Origin.Topic = topic.cluster.Name, topic.name
-	o.Origin.Producer, o.Origin.Group = t.spec.Producers[t.producers[b.producer].specIndex].Name, t.spec.Groups[group].Name
+	o.Origin.Cluster = topic.cluster.Name
+	o.Origin.Topic = topic.name
+	o.Origin.Producer = t.spec.Producers[t.producers[b.producer].specIndex].Name
+	o.Origin.Group = t.spec.Groups[group].Name
 	if !meters.needOrigin(o) {
 		return
 	}
@@ -171,7 +176,8 @@ func (c *cluster) explainReads(observations []result.Observation) (waits []wait.
 	for _, m := range c.metrics.readWaits.all {
 		waits = append(waits, result.ExplainRequest(m.Request, observations, m.Explain)...)
 	}
-	arrivals, groups := arrivalTable{cluster: c}, c.topology.specWithStandbyGroups.Groups
+	arrivals := arrivalTable{cluster: c}
+	groups := c.topology.specWithStandbyGroups.Groups
 	for i := range waits {
 		if g := slices.IndexFunc(groups, func(g scenario.Group) bool { return g.Name == waits[i].Group }); g >= 0 {
 			if x := c.groupDepartureOf(g); x != nil && waits[i].At > x.StopAt.Seconds() {

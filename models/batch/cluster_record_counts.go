@@ -10,7 +10,8 @@ import (
 // countAckedBatch counts the records of an acknowledged batch and adds their produce latencies to the
 // metrics.
 func (c *cluster) countAckedBatch(now sim.Time, i producerID, id batchID) {
-	spec, b := c.topology.producers[i].specIndex, &c.batches[id]
+	spec := c.topology.producers[i].specIndex
+	b := &c.batches[id]
 	c.throughputMeter.onAcked(now, id)
 	if c.topology.producers[i].member < 0 {
 		c.metrics.ackedRecords += int64(b.recordCount)
@@ -58,7 +59,9 @@ func (c *cluster) countProcessedRecords(at sim.Time, m *memberState, p *polledRe
 
 // countProcessedRange is countProcessedRecords for exactly one range.
 func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledRecord) {
-	r, group, finished := &c.records[p.record], m.groupIndex, p.finishTimes(at)
+	r := &c.records[p.record]
+	group := m.groupIndex
+	finished := p.finishTimes(at)
 	subscribed := &c.topology.groups[group].partitions[p.groupPartitionIndex]
 	bit := uint32(1) << c.topology.groups[group].processedByBitIndex
 	repetition := c.countIfDuplicate(finished, m, p)
@@ -114,7 +117,8 @@ func (c *cluster) countIfDuplicate(finished evenTimes, m *memberState, p *polled
 // countDeliveryLatencies adds the latencies of a range that a group has processed for the first time, and that ends
 // after the warm-up, to the metrics.
 func (c *cluster) countDeliveryLatencies(finished evenTimes, m *memberState, p *polledRecord) {
-	created, at := c.records[p.record].evenTimes, finished.last
+	created := c.records[p.record].evenTimes
+	at := finished.last
 	subscription := c.topology.groups[m.groupIndex].partitions[p.groupPartitionIndex].subscriptionIndex
 	from := created.countBefore(c.metrics.warmupEnd)
 	c.addDeliveryLatencies(&c.metrics.deliveryLatency[subscription], c.metrics.readWaits.deliveryBySubscription[subscription], at, m, p, from, p.count)
@@ -133,15 +137,18 @@ func (c *cluster) countDeliveryLatencies(finished evenTimes, m *memberState, p *
 // addDeliveryLatencies adds the latencies of the records [from, to) of a range to a distribution and its meters. The
 // processing of the range ends at the given time.
 func (c *cluster) addDeliveryLatencies(latencies *stats.Sketch, meters waitMeters, end sim.Time, m *memberState, p *polledRecord, from, to int32) {
-	created, finished := c.records[p.record].evenTimes, p.finishTimes(end)
+	created := c.records[p.record].evenTimes
+	finished := p.finishTimes(end)
 	sample := sampleOf(from, to, finished.first.Sub(created.first), end.Sub(created.last))
 	for j := range sample.size {
 		k, weight := sample.point(j)
-		createdAt, at := created.at(k), finished.at(k)
+		createdAt := created.at(k)
+		at := finished.at(k)
 		latencies.Add(int64(at.Sub(createdAt)), uint64(weight))
 		if len(meters) > 0 && meters.sampleMany(createdAt, at, weight) {
 			one := *p
-			one.offset, one.createdAt = p.offset+kafka.Offset(k), createdAt
+			one.offset = p.offset + kafka.Offset(k)
+			one.createdAt = createdAt
 			c.observeDelivery(meters, at, m, &one)
 		}
 	}

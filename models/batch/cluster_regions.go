@@ -47,7 +47,8 @@ func (c *cluster) countCrossing(now, start sim.Time) {
 // crossRegionDelay returns the distribution of the time until records have crossed a link: until a producer or a
 // forwarding group that uses it has their acknowledgement, or until any other group that reads across it has processed them.
 func (c *cluster) crossRegionDelay() *stats.Sketch {
-	spec, delay := c.topology.originalSpec, new(stats.Sketch)
+	spec := c.topology.originalSpec
+	delay := new(stats.Sketch)
 	delay.Merge(&c.metrics.regions.forwardingDelay)
 	for i := range spec.Producers {
 		if spec.PublishesRemotely(&spec.Producers[i]) {
@@ -83,7 +84,8 @@ func (inj *injector) findDestroyedClusters() {
 func (inj *injector) destructionTime(b nodeID) sim.Time {
 	at := sim.Never
 	for i := range inj.faults.progressByFault {
-		f, progress := &inj.topology.spec.Faults[i], &inj.faults.progressByFault[i]
+		f := &inj.topology.spec.Faults[i]
+		progress := &inj.faults.progressByFault[i]
 		hitsCluster := f.Target.Kind == scenario.TargetCluster && f.Target.Cluster == inj.topology.clusterOf(b).index
 		if progress.started && f.Kind.DestroysPermanently(f.Duration) && !inj.net.processes[b].up &&
 			(hitsCluster || slices.Contains(progress.affectedNodes, b)) {
@@ -127,7 +129,9 @@ func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mis
 	if how.at == sim.Never || b.outcome != batchAcked || b.appendCount == 0 {
 		return mishap{}, noGroup
 	}
-	t, hasMirror, group := c.topology, false, noGroup
+	t := c.topology
+	hasMirror := false
+	group = noGroup
 	topic := t.partitions[b.partition].topicIndex
 	r := c.routingOf(b.producer)
 	if r != nil && r.hasFailedOver && r.spec.Topic == topic && len(t.topics[topic].subscribers) == 0 {
@@ -135,7 +139,8 @@ func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mis
 	}
 	for _, s := range t.topics[topic].subscribers {
 		g := &t.spec.Groups[s.groupIndex]
-		isMirror, isMissing := t.spec.IsMirror(g), missingGroupMask>>t.groups[s.groupIndex].processedByBitIndex&1 != 0
+		isMirror := t.spec.IsMirror(g)
+		isMissing := missingGroupMask>>t.groups[s.groupIndex].processedByBitIndex&1 != 0
 		if isMirror && isMissing {
 			return mishap{way.NotMirrored, how.at}, t.groups[s.groupIndex].scenarioIndex
 		}

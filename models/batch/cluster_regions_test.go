@@ -85,7 +85,8 @@ func TestIndependentClustersBehaveLikeEachAlone(t *testing.T) {
 	}
 	both := runWithinClusters(t, scenarioOf(0, 1))
 	for i, session := range []float64{18, 9} {
-		alone, topic := runWithinClusters(t, scenarioOf(i)), fmt.Sprintf("{topic=t%d}", i)
+		alone := runWithinClusters(t, scenarioOf(i))
+		topic := fmt.Sprintf("{topic=t%d}", i)
 		for _, metric := range []string{"records.generated", "records.delivered", "elections.clean"} {
 			if got, want := both.metricValue(metric+topic), alone.metricValue(metric+topic); got != want || want == 0 {
 				t.Errorf("%s%s is %g beside the other cluster, and %g alone", metric, topic, got, want)
@@ -102,7 +103,8 @@ func TestIndependentClustersBehaveLikeEachAlone(t *testing.T) {
 // behindIdleCluster puts a copy of a scenario's cluster in front of it, so that all of its nodes get other numbers.
 func behindIdleCluster(spec *scenario.Spec) *scenario.Spec {
 	spec.Clusters = []scenario.Cluster{spec.Clusters[0], spec.Clusters[0]}
-	spec.Clusters[0].Name, spec.Clusters[1].Name = "idle", "busy"
+	spec.Clusters[0].Name = "idle"
+	spec.Clusters[1].Name = "busy"
 	idle := spec.Topics[0]
 	for i := range spec.Topics {
 		spec.Topics[i].Cluster = 1

@@ -28,7 +28,8 @@ func (r *readWaitMeters) tracePublish(id recordID, i producerID, before services
 func (c *cluster) tracePublishAck(now sim.Time, id recordID, batch batchID) {
 	published := c.metrics.readWaits.published
 	if int(id) < len(published) && c.servicePublishedRecords[id].waitingServiceCallID != 0 {
-		published[id].batch, published[id].ackedAt = batch, now
+		published[id].batch = batch
+		published[id].ackedAt = now
 	}
 }
 
@@ -41,7 +42,9 @@ func (c *cluster) samplePublishers(now sim.Time) {
 			continue
 		}
 		w := c.pendingPath(i, b)
-		from, spans, parts := now.Add(-metricSampleInterval), c.emptySpans(), &c.consumers.partsBuffer
+		from := now.Add(-metricSampleInterval)
+		spans := c.emptySpans()
+		parts := &c.consumers.partsBuffer
 		c.appendWriteSpans(spans, &w, max(from, b.CreatedAt), now)
 		*parts = (*parts)[:0]
 		spans.addTo(parts, wait.Producer)
@@ -58,7 +61,8 @@ func (c *cluster) observeViewAge(x *publishedRecord, at sim.Time, m *memberState
 	}
 	o := c.emptyObservation(at)
 	c.addDeliveryWaits(&o.Parts, m, p, at)
-	w, inConsumer := &r.published[p.record].before, o.Parts.Of(wait.Downstream)
+	w := &r.published[p.record].before
+	inConsumer := o.Parts.Of(wait.Downstream)
 	c.addRequestWaits(&o.Parts, w, period{x.requestStartedAt, c.records[p.record].first})
 	c.setOrigin(meters, o, m.groupIndex, p)
 	if o.Parts.Of(wait.Downstream) > 2*inConsumer {
@@ -95,7 +99,8 @@ func (c *cluster) addRequestWaits(parts *wait.Parts, w *services.Wait, during pe
 		return
 	}
 	r := &c.metrics.readWaits
-	trace, behindOthers := &r.published[w.Record], w.Publishing
+	trace := &r.published[w.Record]
+	behindOthers := w.Publishing
 	var head wait.Parts
 	createdAt := c.records[w.Record].first
 	if trace.ackedAt > createdAt && trace.ackedAt.Sub(createdAt) <= w.Publishing {
@@ -115,11 +120,13 @@ func (c *cluster) addRequestWaits(parts *wait.Parts, w *services.Wait, during pe
 
 // ackedSpans explains the time from the creation of a published record to its acknowledgement.
 func (c *cluster) ackedSpans(trace *publishTrace, createdAt sim.Time) spanList {
-	b, out := &c.batches[trace.batch], c.emptySpans()
+	b := &c.batches[trace.batch]
+	out := c.emptySpans()
 	w := queuedPath(b)
 	if b.appendCount > 0 {
 		w = appendedPath(b)
-		w.appendedAt, w.committedAt = b.lastAppendAt, b.lastAppendAt
+		w.appendedAt = b.lastAppendAt
+		w.committedAt = b.lastAppendAt
 		if c.producers[b.producer].config.Acks == scenario.AcksAll {
 			w.committedAt = b.committedAt()
 		}

@@ -68,7 +68,8 @@ func (g *groupState) processedOutOfTurn(k int) (count int64) {
 // oldestSharePoll returns the start of the oldest poll that a member of a share group is processing,
 // or Never.
 func (c *cluster) oldestSharePoll(group int) sim.Time {
-	oldest, gp := sim.Never, &c.topology.groups[group]
+	oldest := sim.Never
+	gp := &c.topology.groups[group]
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers && c.consumers.members[i].share != nil; i++ {
 		if m := &c.consumers.members[i]; m.isProcessing {
 			oldest = min(oldest, m.processingStart)
@@ -97,9 +98,11 @@ func (c *cluster) hasUnfinishedShareRecords() bool {
 // ended, it leaves out the completions that a poll in progress may precede.
 func (c *cluster) checkShareOrder(hasRunEnded bool) {
 	for group := range c.consumers.groups {
-		until, partitions := c.oldestSharePoll(group), c.consumers.groups[group].sharePartitions
+		until := c.oldestSharePoll(group)
+		partitions := c.consumers.groups[group].sharePartitions
 		for k := range partitions {
-			x, n := &partitions[k], 0
+			x := &partitions[k]
+			n := 0
 			if !hasRunEnded && (len(x.completions) == 0 || x.completions[0].at >= until) {
 				continue
 			}

@@ -300,8 +300,10 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 		if owner := g.ownerByPartition[groupPartition]; owner >= 0 && owner != i { // It has not noticed its removal yet.
 			cl.noteHandover(now, &cl.cluster.consumers.members[owner], groupPartition, false)
 		}
-		g.ownerByPartition[groupPartition], g.waits.isReassigned = i, true
-		g.waits.partitions[groupPartition].wasAssigned, g.waits.partitions[groupPartition].hasNoOffset = true, false
+		g.ownerByPartition[groupPartition] = i
+		g.waits.isReassigned = true
+		g.waits.partitions[groupPartition].wasAssigned = true
+		g.waits.partitions[groupPartition].hasNoOffset = false
 		cl.logOwnershipChange(now, i, cl.topology.groups[m.groupIndex].partitions[groupPartition].partition, true)
 		if m.leaderByPartition[groupPartition] < 0 && m.rules.Metadata == clientrules.MetadataAfterMinAge { // Refresh the metadata, because so far only the group leader has seen this new partition.
 			cl.refreshMetadata(now, i, refreshMetadataLater)
@@ -332,7 +334,8 @@ func (cl *clients) releasePartition(now sim.Time, i memberID, groupPartition gro
 	m.ownedIndexByPartition[groupPartition] = -1
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	if g.ownerByPartition[groupPartition] == i {
-		g.ownerByPartition[groupPartition], g.waits.isReassigned = -1, true
+		g.ownerByPartition[groupPartition] = -1
+		g.waits.isReassigned = true
 		cl.markConsumptionStopped(now, m.groupIndex, groupPartition)
 	}
 }
@@ -449,10 +452,16 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 		if !m.canFetch(now, o) || o.pendingFetchBroker == b || m.fetchSource(o) != b {
 			continue
 		}
-		o.pendingFetchBroker, o.isJoiningFetch = b, false
+		o.pendingFetchBroker = b
+		o.isJoiningFetch = false
 		p := appendZero(&msg.partitions)
-		p.partition, p.groupPartition, p.fromOffset, p.logPosition = o.partition, o.groupPartitionIndex, o.fetchOffset, o.positionHint
-		p.leaderEpoch, p.lastFetchedEpoch, p.kafkaProducerID = m.leaderEpochs[o.groupPartitionIndex], o.fetchedEpoch, o.assignmentID
+		p.partition = o.partition
+		p.groupPartition = o.groupPartitionIndex
+		p.fromOffset = o.fetchOffset
+		p.logPosition = o.positionHint
+		p.leaderEpoch = m.leaderEpochs[o.groupPartitionIndex]
+		p.lastFetchedEpoch = o.fetchedEpoch
+		p.kafkaProducerID = o.assignmentID
 		p.isFollowerRead = b != m.leaderByPartition[o.groupPartitionIndex]
 		p.acceptsFollower = m.rules.ReadsFromFormerLeader && o.fetchOffset >= 0 // Only a leader resolves a position.
 		if m.rules.OmitsLeaderEpoch {
@@ -471,12 +480,15 @@ func (cl *clients) sendFetchRequest(now sim.Time, m *memberState, id msgID) {
 	b := msg.to
 	s := &m.fetchStateByBroker[b]
 	cl.net.lastRequestID++
-	s.inFlight, s.requestID, s.sentAt = true, cl.net.lastRequestID, now
+	s.inFlight = true
+	s.requestID = cl.net.lastRequestID
+	s.sentAt = now
 	msg.requestNumber = s.requestID
 	cl.net.beginFetchPath(now, msg)
 	msg.bytes = 100 + 40*int64(len(msg.partitions))
 	to := cl.getOrOpenFetchConn(now, m, b)
-	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
+	msg.toIncarnation = to.incarnation
+	msg.connectTimeout = to.dialTimeout
 	s.requestTimeout = m.fetchTimeout()
 	if to.dialTimeout > 0 {
 		s.requestTimeout = to.requestTimeout

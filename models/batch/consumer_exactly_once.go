@@ -36,7 +36,8 @@ func (cl *clients) commitConsumerTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.syncCommitID == 0 {
 		cl.net.lastRequestID++
-		m.syncCommitID, m.isWaitingInPoll = cl.net.lastRequestID, false
+		m.syncCommitID = cl.net.lastRequestID
+		m.isWaitingInPoll = false
 	}
 	cl.startTxnCommit(now, i)
 }
@@ -47,7 +48,8 @@ func (cl *clients) startTxnCommit(now sim.Time, i memberID) {
 	if !m.isProcessing {
 		cl.cluster.setActivity(now, m, blockedByProducer)
 	}
-	m.isTxnCommitDue, m.txnOffsets = false, m.txnOffsets[:0]
+	m.isTxnCommitDue = false
+	m.txnOffsets = m.txnOffsets[:0]
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.processedOffset >= 0 && o.processedOffset != o.committedOffset {
 			m.txnOffsets = append(m.txnOffsets, partitionOffset{o.groupPartitionIndex, o.processedOffset})
@@ -72,7 +74,8 @@ func (cl *clients) countCommittedRecords(now sim.Time, i memberID) {
 	for k := range m.committingRecordCount {
 		cl.cluster.countProcessedRecords(now, m, &m.txnRecords[k])
 	}
-	m.txnRecords, m.committingRecordCount = slices.Delete(m.txnRecords, 0, m.committingRecordCount), 0
+	m.txnRecords = slices.Delete(m.txnRecords, 0, m.committingRecordCount)
+	m.committingRecordCount = 0
 }
 
 // resolveOpenTxnOnExit resolves the open transaction of a consumer whose process exits. The
@@ -84,7 +87,9 @@ func (cl *clients) resolveOpenTxnOnExit(now sim.Time, i memberID) {
 		cl.countCommittedRecords(now, i)
 	}
 	cl.discardUncommittedRecords(i)
-	m.committingRecordCount, m.isTxnCommitDue, m.mustAbortTxn = 0, false, false
+	m.committingRecordCount = 0
+	m.isTxnCommitDue = false
+	m.mustAbortTxn = false
 }
 
 // discardUncommittedRecords discards the records that a consumer has processed but not committed.
@@ -109,7 +114,9 @@ func (cl *clients) discardUncommittedRecords(i memberID) {
 // is aborted.
 func (cl *clients) onConsumerTxnAborted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.mustAbortTxn, m.isTxnCommitDue, m.committingRecordCount = false, false, 0
+	m.mustAbortTxn = false
+	m.isTxnCommitDue = false
+	m.committingRecordCount = 0
 	m.forwardedRecords = m.forwardedRecords[:0]
 	cl.discardUncommittedRecords(i)
 	if m.isProcessing && m.syncCommitID == 0 { // franz-go can revoke partitions mid-poll. Set a commit ID so that resumeAfterTxn starts a new poll.
@@ -151,7 +158,8 @@ func (cl *clients) resumeAfterTxn(now sim.Time, i memberID) {
 func (cl *clients) rewindToCommitted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	cl.cluster.setActivity(now, m, polling)
-	m.polledRecords, m.isProcessing = m.polledRecords[:0], false
+	m.polledRecords = m.polledRecords[:0]
+	m.isProcessing = false
 	m.pollGeneration++
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]

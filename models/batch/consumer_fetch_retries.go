@@ -41,7 +41,8 @@ func (cl *clients) prepareFetches(now sim.Time, i memberID) bool {
 func (cl *clients) backOffPartition(now sim.Time, m *memberState, o *ownedPartition) {
 	o.failedFetchCount++
 	c := &m.config.Config
-	o.needsLeaderLookup, o.lastFetchEndsAt = true, 0
+	o.needsLeaderLookup = true
+	o.lastFetchEndsAt = 0
 	cl.delayFetch(now, m, o, clientrules.QuadraticBackoff.Next(int64(o.failedFetchCount), c.RetryBackoff, 0, c.RetryBackoffMax, nil))
 }
 
@@ -49,7 +50,8 @@ func (cl *clients) backOffPartition(now sim.Time, m *memberState, o *ownedPartit
 func (cl *clients) endLeaderLookups(now sim.Time, m *memberState) {
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.needsLeaderLookup && o.nextFetchAt <= m.metadata.scheduledAt {
-			o.needsLeaderLookup, o.isJoiningFetch = false, m.rules.FetchesPerPartition
+			o.needsLeaderLookup = false
+			o.isJoiningFetch = m.rules.FetchesPerPartition
 			cl.delayFetch(now, m, o, m.rules.SubscribeDelay)
 		}
 	}
@@ -62,7 +64,8 @@ func (m *memberState) abandonDelayedFetch(b nodeID) bool {
 	if !s.inFlight || s.delayedFetchRequest == noMessage {
 		return false
 	}
-	s.inFlight, s.requestID = false, 0
+	s.inFlight = false
+	s.requestID = 0
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.pendingFetchBroker == b {
 			o.pendingFetchBroker = -1
@@ -75,7 +78,8 @@ func (m *memberState) abandonDelayedFetch(b nodeID) bool {
 // listed in the order of their IDs. A paused broker accepts connections, so the consumer waits until it resumes
 // (kafka-go's Dialer.LookupPartition has no deadline).
 func (cl *clients) firstBootstrapConn(now sim.Time, m *memberState) brokerConn {
-	c, seeds := &m.config.Config, cl.topology.clusterOf(m.node)
+	c := &m.config.Config
+	seeds := cl.topology.clusterOf(m.node)
 	to := brokerConn{broker: seeds.firstBroker, connectionID: -1, readyAt: now}
 	for ; to.broker < seeds.endBroker-1; to.broker++ {
 		if cl.wouldDialTimeOut(m.node, to.broker) {
@@ -84,7 +88,8 @@ func (cl *clients) firstBootstrapConn(now sim.Time, m *memberState) brokerConn {
 			break
 		}
 	}
-	to.incarnation, to.requestTimeout = cl.net.incarnationOf(to.broker), to.readyAt.Sub(now)+c.RequestTimeout
+	to.incarnation = cl.net.incarnationOf(to.broker)
+	to.requestTimeout = to.readyAt.Sub(now) + c.RequestTimeout
 	return to
 }
 
@@ -117,7 +122,8 @@ func (l *fetchLoop) isHalted() bool { return l.isStopped || l.awaitsRevocation |
 // hasIdleBroker reports whether the consumer's metadata lists a broker that serves none of its partitions.
 func (m *memberState) hasIdleBroker() bool {
 	const maskSize = 64 // With more brokers, the result errs towards true, which is then the usual case.
-	listed, used := 0, uint64(0)
+	listed := 0
+	used := uint64(0)
 	for b := range m.java.conns {
 		if !m.java.conns[b].isMissingFromMetadata {
 			listed++
@@ -154,8 +160,12 @@ func (cl *clients) holdHeartbeats(now sim.Time, i memberID, isHeld bool) {
 // for the maximum wait of a fetch at a time.
 func (cl *clients) stopFetchLoop(now sim.Time, i memberID, delay time.Duration) {
 	m := &cl.cluster.consumers.members[i]
-	l, sleep := &m.fetchLoop, m.config.Config.FetchMaxWait
-	l.isStopped, l.delay, l.sleepsUntil, l.resumesAt = true, delay, now, 0
+	l := &m.fetchLoop
+	sleep := m.config.Config.FetchMaxWait
+	l.isStopped = true
+	l.delay = delay
+	l.sleepsUntil = now
+	l.resumesAt = 0
 	if sleep > 0 && m.hasIdleBroker() {
 		slept := now.Sub(max(l.startedAt, m.stateMachine.JoinedAt()))
 		if now.Add(-slept) <= sim.Time(prologueDuration) { // The consumer has been running for an unknown time.
@@ -170,7 +180,8 @@ func (cl *clients) stopFetchLoop(now sim.Time, i memberID, delay time.Duration) 
 // backOffFetchLoop stops a consumer's fetches after an error.
 func (cl *clients) backOffFetchLoop(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	l, c := &m.fetchLoop, &m.config.Config
+	l := &m.fetchLoop
+	c := &m.config.Config
 	if l.isStopped {
 		return
 	}
@@ -222,14 +233,16 @@ func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
 	if now < l.resumesAt {
 		return false
 	}
-	l.isStopped, l.startedAt = false, now
+	l.isStopped = false
+	l.startedAt = now
 	cl.scheduleIdleFailure(now, m)
 	if l.failureCount > m.config.Config.Library.FetchRetries {
 		l.failureCount = 0
 		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
 	if l.awaitsRevocation {
-		l.awaitsRevocation, l.failureCount = false, 0
+		l.awaitsRevocation = false
+		l.failureCount = 0
 		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 			return machine.OnRevoked(now, out)
 		})

@@ -29,7 +29,8 @@ func (cl *clients) forwardPolledRecords(now sim.Time, i memberID) {
 		cl.cluster.noteHeldRecords(m)
 		return
 	}
-	p, forwardedResult := &cl.cluster.producers[m.forwardingProducer], attemptSucceeded
+	p := &cl.cluster.producers[m.forwardingProducer]
+	forwardedResult := attemptSucceeded
 	if m.config.Writer == nil {
 		forwardedResult = attemptNeedsRetryTopic
 	}
@@ -48,7 +49,8 @@ func (cl *clients) forwardPolledRecords(now sim.Time, i memberID) {
 			partition = int32(cl.topology.partitions[cl.cluster.batches[r.batch].partition].numberInTopic % p.knownPartitionCount)
 		}
 		if r.result == attemptNeedsRetryTopic {
-			partition, r.result = cl.retryPartitionFor(m, r), attemptSentToRetryTopic
+			partition = cl.retryPartitionFor(m, r)
+			r.result = attemptSentToRetryTopic
 		}
 		forwarded := forwardedRecord{record: recordID(len(cl.cluster.records)), sourcePartition: r.groupPartitionIndex, sourceOffset: r.offset}
 		if m.share == nil {
@@ -155,7 +157,8 @@ func (cl *clients) onForwardRejected(i memberID, isOversized bool) {
 	if m.hasForwardingFailed {
 		return
 	}
-	m.hasForwardingFailed, m.hasOversizedRecord = true, isOversized && m.config.Forward != nil
+	m.hasForwardingFailed = true
+	m.hasOversizedRecord = isOversized && m.config.Forward != nil
 	cl.addWarning(diag.RecordRejected.Warning(cl.topology.spec.RejectedRecordMessage(m.config)).About(m.config.Name))
 	cl.rewindToFirstUnackedOffsets(m)
 }

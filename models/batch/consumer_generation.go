@@ -15,7 +15,8 @@ import (
 // enterGeneration clears the failures of the previous generation when a consumer gets its partitions.
 func (cl *clients) enterGeneration(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.dropsCommits, m.fetchLoop.isRejected = false, false
+	m.dropsCommits = false
+	m.fetchLoop.isRejected = false
 	if m.fetchLoop.hasDeadCoordinator {
 		m.fetchLoop.hasDeadCoordinator = false
 		cl.updateHeartbeatHold(now, i)
@@ -41,7 +42,8 @@ func (cl *clients) onCoordinatorMoved(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.dropsCommits = m.keepsCoordinator()
 	if m.rules.FetchRetry == clientrules.RetryAllFetches {
-		m.fetchLoop.isRejected, m.fetchLoop.hasDeadCoordinator = true, false
+		m.fetchLoop.isRejected = true
+		m.fetchLoop.hasDeadCoordinator = false
 		if !m.fetchLoop.isStopped {
 			cl.stopFetchLoop(now, i, 0)
 		}
@@ -91,7 +93,10 @@ func (cl *clients) onKeptCoordinatorExit(now sim.Time, i memberID, old nodeID) {
 	successor := cl.cluster.consumers.groups[m.groupIndex].coordinator
 	switch l := &m.fetchLoop; {
 	case m.rules.FetchRetry == clientrules.RetryAllFetches:
-		m.dropsCommits, l.isRejected, l.hasDeadCoordinator, l.oldCoordinator = true, true, true, old
+		m.dropsCommits = true
+		l.isRejected = true
+		l.hasDeadCoordinator = true
+		l.oldCoordinator = old
 		cl.cluster.noteDeparture(m, wait.CoordinatorFailover)
 		cl.scheduleIdleFailure(now, m)
 		cl.updateHeartbeatHold(now, i)
@@ -135,7 +140,10 @@ func (cl *clients) takeQueuedBatch(now sim.Time, i memberID) bool {
 		p := m.fetchBuffer[m.fetchBufferHead].groupPartitionIndex
 		cl.dropBufferedData(i, p)
 		o := &m.ownedPartitions[m.ownedIndexByPartition[p]]
-		o.bufferedChunkCount, o.fetchOffset, o.fetchedEpoch, isInBatch = 0, o.polledOffset, o.polledEpoch, false
+		o.bufferedChunkCount = 0
+		o.fetchOffset = o.polledOffset
+		o.fetchedEpoch = o.polledEpoch
+		isInBatch = false
 	}
 	if !isInBatch {
 		cl.failFetchLoop(now, i)
@@ -161,7 +169,9 @@ func (cl *clients) awaitLastFetches(now sim.Time, i memberID) bool {
 			cl.engine.Schedule(o.lastFetchEndsAt, evConsumerFetchRetry, m.node, 0)
 		}
 	}
-	m.fetchLoop.awaitsRevocation, m.fetchLoop.hasTakenLastRecord, m.dropsCommits = true, false, true
+	m.fetchLoop.awaitsRevocation = true
+	m.fetchLoop.hasTakenLastRecord = false
+	m.dropsCommits = true
 	cl.holdHeartbeats(now, i, true)
 	cl.engine.Schedule(now, evConsumerFetchRetry, m.node, 0)
 	return true
@@ -187,10 +197,12 @@ func (cl *clients) onLastFetchReply(now sim.Time, i memberID, o *ownedPartition,
 	o.isConsumptionStopped = false
 	cl.takeBufferedRecords(m, min(1, cl.planCalls(now, m)))
 	cl.dropBufferedData(i, o.groupPartitionIndex)
-	o.isConsumptionStopped, o.bufferedChunkCount = true, 0
+	o.isConsumptionStopped = true
+	o.bufferedChunkCount = 0
 	if len(m.polledRecords) > 0 {
 		cl.logPolledRecords(now, i)
-		m.isWaitingInPoll, m.isProcessing = false, true
+		m.isWaitingInPoll = false
+		m.isProcessing = true
 		m.planCommitWaits()
 		cl.startProcessing(now, i)
 	}

@@ -21,14 +21,16 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	}
 	cl.net.startProcess(m.node)
 	cl.logProcessEvent(now, m.node, eventlog.Started)
-	m.down, m.hasForwardingFailed = false, false
+	m.down = false
+	m.hasForwardingFailed = false
 	cl.cluster.noteDeparture(m, wait.RebalanceAfterScaling)
 	if m.forwardingProducer >= 0 {
 		cl.restartProducer(now, m.forwardingProducer)
 		m = &cl.cluster.consumers.members[i]
 		cl.delayFirstAckOfMirrorTask(now, m)
 	}
-	m.coordinator, m.coordinatorIncarnation = -1, 0
+	m.coordinator = -1
+	m.coordinatorIncarnation = 0
 	m.findCoordinatorAttempts++
 	m.findCoordinatorID = 0
 	m.coordinatorLookup.retryID = 0
@@ -36,9 +38,11 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.java.reset()
 	m.resetLibrdkafka()
 	m.calls = singleRecordCalls{canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1}
-	m.fetchLoop, m.dropsCommits = fetchLoop{}, false
+	m.fetchLoop = fetchLoop{}
+	m.dropsCommits = false
 	cl.cluster.consumers.readsFromFormerLeaders = cl.cluster.consumers.readsFromFormerLeaders || m.rules.ReadsFromFormerLeader
-	m.syncCommitID, m.revokeCommitID = 0, 0
+	m.syncCommitID = 0
+	m.revokeCommitID = 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {
 		m.metadata.initialAgeOffset = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup), cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
@@ -50,7 +54,8 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	}
 	cl.updateMemberRack(m)
 	for k := range m.leaderByPartition {
-		m.leaderByPartition[k], m.leaderEpochs[k] = -1, replication.NoEpoch
+		m.leaderByPartition[k] = -1
+		m.leaderEpochs[k] = replication.NoEpoch
 	}
 	m.nextAutoCommitAt = now.Add(cl.firstAutoCommitDelay(now, m))
 	if m.commitTiming == scenario.CommitAfterProcessing {
@@ -112,15 +117,19 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	cl.releaseFetches(now, m)
 	cl.logProcessEvent(now, m.node, exitKind)
 	m.down = true
-	m.stopStage, m.pendingLeaveSequence, m.restartAfterClose = notStopping, 0, false
-	m.syncCommitID, m.revokeCommitID = 0, 0
+	m.stopStage = notStopping
+	m.pendingLeaveSequence = 0
+	m.restartAfterClose = false
+	m.syncCommitID = 0
+	m.revokeCommitID = 0
 	m.dropAutoCommit()
 	cl.resolveOpenTxnOnExit(now, i)
 	m.forwardedRecords = m.forwardedRecords[:0]
 	if m.forwardingProducer >= 0 {
 		cl.crashProducer(now, m.forwardingProducer)
 	}
-	m.isWaitingInPoll, m.isProcessing = false, false
+	m.isWaitingInPoll = false
+	m.isProcessing = false
 	m.pollGeneration++
 	for len(m.ownedPartitions) > 0 {
 		cl.releasePartition(now, i, m.ownedPartitions[len(m.ownedPartitions)-1].groupPartitionIndex, false)
@@ -128,10 +137,12 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
 		cl.releaseFetchResponse(c.fetchResponseID)
 	}
-	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+	m.fetchBuffer = m.fetchBuffer[:0]
+	m.fetchBufferHead = 0
 	for b := range m.fetchStateByBroker {
 		s := &m.fetchStateByBroker[b]
-		s.inFlight, s.requestID = false, 0
+		s.inFlight = false
+		s.requestID = 0
 		if s.delayedFetchRequest != noMessage {
 			cl.net.freeMessage(s.delayedFetchRequest)
 			s.delayedFetchRequest = noMessage
@@ -139,7 +150,8 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	}
 	cl.closeShareSessions(now, i, false)
 	m.stateMachine.Crash()
-	m.findCoordinatorID, m.coordinatorLookup.retryID = 0, 0
+	m.findCoordinatorID = 0
+	m.coordinatorLookup.retryID = 0
 	cl.metadataRequestNumbers[m.node]++
 	cl.net.killProcess(now, m.node, false)
 }

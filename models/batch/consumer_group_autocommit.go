@@ -81,7 +81,10 @@ func (cl *clients) beginAutoCommit(now sim.Time, i memberID) {
 	if len(c.positions) == 0 {
 		return
 	}
-	c.firstAttemptAt, c.attempts, c.hasStaleCoordinator, c.needsCoordinatorLookup = now, 0, false, false
+	c.firstAttemptAt = now
+	c.attempts = 0
+	c.hasStaleCoordinator = false
+	c.needsCoordinatorLookup = false
 	cl.tryAutoCommit(now, i)
 }
 
@@ -107,7 +110,8 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 			return
 		}
 		c.needsCoordinatorLookup = false
-		m.coordinator, m.coordinatorIncarnation = found, cl.net.incarnationOf(found)
+		m.coordinator = found
+		m.coordinatorIncarnation = cl.net.incarnationOf(found)
 	}
 	switch {
 	case c.hasStaleCoordinator:
@@ -133,7 +137,8 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 // if the retries are exhausted.
 func (cl *clients) onAutoCommitFailed(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	c, config := &m.autoCommit, &m.config.Config
+	c := &m.autoCommit
+	config := &m.config.Config
 	c.requestID = 0
 	wait := producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.attempts-1))
 	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > kgoRetryTimeout {
@@ -216,7 +221,8 @@ func (cl *clients) endAutoCommit(now sim.Time, i memberID) {
 	c := &cl.cluster.consumers.members[i].autoCommit
 	c.requestID = 0
 	c.backoffGeneration++
-	c.request, c.queuedRequest = c.queuedRequest, groups.GroupRequest{}
+	c.request = c.queuedRequest
+	c.queuedRequest = groups.GroupRequest{}
 	c.positions, c.queuedPositions = c.queuedPositions, c.positions[:0]
 	cl.beginAutoCommit(now, i)
 }
@@ -227,5 +233,6 @@ func (m *memberState) dropAutoCommit() {
 	c := &m.autoCommit
 	c.requestID = 0
 	c.backoffGeneration++
-	c.positions, c.queuedPositions = c.positions[:0], c.queuedPositions[:0]
+	c.positions = c.positions[:0]
+	c.queuedPositions = c.queuedPositions[:0]
 }

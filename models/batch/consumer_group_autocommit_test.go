@@ -32,12 +32,20 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 		t.Skip("it takes dozens of runs to meet all cases")
 	}
 	s := kgoAutoCommitScenario("5000", "target: broker 1").newRunner(t)
-	coordinatorCrashes, succeededFirstTry, succeededLater, queues := 0, 0, 0, 0
+	coordinatorCrashes := 0
+	succeededFirstTry := 0
+	succeededLater := 0
+	queues := 0
 	for i := range 60 {
 		var elected sim.Time
-		coordinator, waited, finished, tries, after := int32(-1), false, false, 0, 0
+		coordinator := int32(-1)
+		waited := false
+		finished := false
+		tries := 0
+		after := 0
 		s.runWithHook(i, func(w *world, e *sim.Event) {
-			m, g := &w.cluster.consumers.members[0], &w.cluster.consumers.groups[0]
+			m := &w.cluster.consumers.members[0]
+			g := &w.cluster.consumers.groups[0]
 			c := &m.autoCommit
 			switch {
 			case e.At < simTime(12*time.Second):
@@ -52,7 +60,8 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 				if c.attempts > tries && elected > 0 {
 					after++
 				}
-				tries, waited = c.attempts, waited || len(c.queuedPositions) > 0
+				tries = c.attempts
+				waited = waited || len(c.queuedPositions) > 0
 			}
 		})
 		if coordinator != 0 || !finished || elected == 0 {
@@ -146,7 +155,8 @@ func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 						if offset > 0 {
 							longest = max(longest, e.At.Sub(since))
 						}
-						offset, since = now, e.At
+						offset = now
+						since = e.At
 					}
 				})
 			}

@@ -26,7 +26,8 @@ type coordinatorLookup struct {
 func (cl *clients) queryAnyBrokerForCoordinator(now sim.Time, i memberID) (coordinator nodeID, rejected bool) {
 	m := &cl.cluster.consumers.members[i]
 	b, seed := m.kgo.next()
-	process, p := &cl.net.processes[b], &m.kgo.conns[b]
+	process := &cl.net.processes[b]
+	p := &m.kgo.conns[b]
 	connected := !seed && p.isOpen(now)
 	switch {
 	case !process.hostUp || process.paused || !cl.net.canReach(m.node, b):
@@ -71,7 +72,9 @@ func (cl *clients) startCoordinatorLookup(now sim.Time, i memberID, target nodeI
 	}
 	at = max(at, now)
 	s := &m.coordinatorLookup
-	s.targetBroker, s.attempts, s.firstAttemptAt = target, int32(tries), at
+	s.targetBroker = target
+	s.attempts = int32(tries)
+	s.firstAttemptAt = at
 	s.hasDeadConn = target >= 0 && tries == 0
 	cl.net.lastRequestID++
 	s.retryID = cl.net.lastRequestID
@@ -93,7 +96,8 @@ func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 		cl.backOffCoordinatorLookup(now, i)
 		return
 	case s.targetBroker >= 0:
-		found, s.targetBroker = s.targetBroker, -1
+		found = s.targetBroker
+		s.targetBroker = -1
 	default:
 		var gaveUp bool
 		if found, stale, gaveUp = cl.lookUpCoordinator(now, i); gaveUp {
@@ -115,7 +119,8 @@ func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 // the request if the retries are exhausted.
 func (cl *clients) backOffCoordinatorLookup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	s, c := &m.coordinatorLookup, &m.config.Config
+	s := &m.coordinatorLookup
+	c := &m.config.Config
 	wait := producer.ExponentialBackoff(&m.kgo.random, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.attempts)
 	s.attempts++
 	if s.attempts > kgoRequestRetries || now.Add(wait).Sub(s.firstAttemptAt) > c.SessionTimeout {

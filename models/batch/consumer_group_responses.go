@@ -17,7 +17,9 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 		return
 	}
 	if msg.requestSubtype == groupFindCoordinator {
-		number, b, from := msg.requestNumber, msg.coordinator, msg.from
+		number := msg.requestNumber
+		b := msg.coordinator
+		from := msg.from
 		cl.servers.freeGroupMessage(id)
 		if m.findCoordinatorID != number {
 			return
@@ -29,7 +31,9 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 			return
 		}
 		m.findCoordinatorID = 0
-		m.coordinator, m.coordinatorIncarnation, m.hasCoordinatorResponded = b, cl.net.processes[b].incarnation, false
+		m.coordinator = b
+		m.coordinatorIncarnation = cl.net.processes[b].incarnation
+		m.hasCoordinatorResponded = false
 		cl.net.reconnect(channel{m.node, b, coordinatorChannel})
 		if m.coordinatorLookup.retryID == 0 {
 			cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -70,8 +74,10 @@ func (cl *clients) onCoordinatorLost(now sim.Time, i memberID) {
 	if m.down || m.coordinator < 0 {
 		return
 	}
-	old, exited := m.coordinator, cl.hasBrokerExited(m.node, m.coordinator, m.coordinatorIncarnation)
-	m.coordinator, m.pendingLeaveSequence = -1, 0
+	old := m.coordinator
+	exited := cl.hasBrokerExited(m.node, m.coordinator, m.coordinatorIncarnation)
+	m.coordinator = -1
+	m.pendingLeaveSequence = 0
 	m.kgo.conns[old].incarnation = notConnected // Close the shared connection, because other requests on it fail too.
 	if exited && m.keepsCoordinator() && m.stateMachine.IsIdle() {
 		cl.onKeptCoordinatorExit(now, i, old)
@@ -96,7 +102,9 @@ func (cl *clients) onCommitReply(now sim.Time, id msgID) {
 	msg := &cl.net.messages[id]
 	i := cl.memberOf(msg.to)
 	m := &cl.cluster.consumers.members[i]
-	request, err, requestID := cl.cluster.consumers.coordinatorCalls[msg.groupPayloadID].request, groups.GroupError(msg.errorCode), msg.requestNumber
+	request := cl.cluster.consumers.coordinatorCalls[msg.groupPayloadID].request
+	err := groups.GroupError(msg.errorCode)
+	requestID := msg.requestNumber
 	if err != groups.NoGroupError {
 		for k := range msg.partitions {
 			if at := m.ownedIndexByPartition[msg.partitions[k].groupPartition]; at >= 0 {

@@ -41,9 +41,11 @@ func (cl *clients) closeMember(now sim.Time, i memberID) {
 	if m.coordinatorLookup.retryID != 0 { // End the pending lookup, because LeaveGroup does its own coordinator lookup.
 		cl.endCoordinatorLookup(now, i)
 	}
-	m.isWaitingInPoll, m.isProcessing = false, false
+	m.isWaitingInPoll = false
+	m.isProcessing = false
 	for b := range m.fetchStateByBroker {
-		m.fetchStateByBroker[b].inFlight, m.fetchStateByBroker[b].requestID = false, 0
+		m.fetchStateByBroker[b].inFlight = false
+		m.fetchStateByBroker[b].requestID = 0
 	}
 	cl.closeShareSessions(now, i, true)
 	for k := range m.ownedPartitions {

@@ -67,11 +67,13 @@ func (m *memberState) metadataExpiresAt() sim.Time {
 // addSkippedMetadataRequestLoad adds load to the responding broker for the metadata requests that
 // are not simulated individually, because metadata.max.age.ms is below minMetadataInterval.
 func (cl *clients) addSkippedMetadataRequestLoad(now sim.Time, m *memberState, response *message) {
-	c, s := &m.config.Config, &m.metadata
+	c := &m.config.Config
+	s := &m.metadata
 	if c.MetadataMaxAge >= minMetadataInterval || s.lastRequestEnd < 0 {
 		return
 	}
-	took, pause := now.Sub(s.scheduledAt), min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
+	took := now.Sub(s.scheduledAt)
+	pause := min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
 	skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1
 	if skippedRequests > 0 {
 		cl.net.chargeExtraRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
@@ -161,7 +163,8 @@ func (s *metadataState) earliestRequestAt(now sim.Time, interval time.Duration) 
 func (cl *clients) scheduleMetadataRequest(i memberID, at sim.Time) {
 	m := &cl.cluster.consumers.members[i]
 	cl.net.lastRequestID++
-	m.metadata.scheduledRequestID, m.metadata.scheduledAt = cl.net.lastRequestID, at
+	m.metadata.scheduledRequestID = cl.net.lastRequestID
+	m.metadata.scheduledAt = at
 	cl.engine.Schedule(at, evConsumerMetadataRefresh, m.node, cl.net.lastRequestID)
 }
 
@@ -171,7 +174,8 @@ func (cl *clients) onMemberMetadataRequestDue(now sim.Time, i memberID, requestI
 	if m.down || m.metadata.scheduledRequestID != requestID {
 		return
 	}
-	m.metadata.scheduledRequestID, m.metadata.inFlight = 0, true
+	m.metadata.scheduledRequestID = 0
+	m.metadata.inFlight = true
 	cl.requestMetadata(now, m.node, kafka.NoBroker)
 }
 
@@ -185,7 +189,8 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 		cl.updateJavaBrokers(m, msg.from)
 		cl.addSkippedMetadataRequestLoad(now, m, msg)
 	}
-	s.lastRequestEnd, s.lastResponseAt = now, now
+	s.lastRequestEnd = now
+	s.lastResponseAt = now
 	var incomplete, moved bool
 	switch m.rules.Metadata {
 	case clientrules.MetadataFromAnyResponsive:

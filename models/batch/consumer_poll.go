@@ -63,7 +63,8 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 
 // readFetchedPartitions handles the partitions of a fetch response for which member i is still waiting.
 func (cl *clients) readFetchedPartitions(now sim.Time, i memberID, id msgID) fetchSummary {
-	msg, m := &cl.net.messages[id], &cl.cluster.consumers.members[i]
+	msg := &cl.net.messages[id]
+	m := &cl.cluster.consumers.members[i]
 	b := msg.from
 	var summary fetchSummary
 	for k := range msg.partitions {
@@ -146,8 +147,12 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	cl.logConsumerFetch(now, i, msg.from, p)
 	msg.pendingPartitionCount++
 	c := appendZero(&m.fetchBuffer)
-	c.fetchResponseID, c.partitionDataIndex, c.logEntryIndex, c.nextRecord = id, k, p.firstEntryIndex, -1
-	c.groupPartitionIndex, c.assignmentID = o.groupPartitionIndex, o.assignmentID
+	c.fetchResponseID = id
+	c.partitionDataIndex = k
+	c.logEntryIndex = p.firstEntryIndex
+	c.nextRecord = -1
+	c.groupPartitionIndex = o.groupPartitionIndex
+	c.assignmentID = o.assignmentID
 	o.bufferedChunkCount++
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	if g.ownerByPartition[o.groupPartitionIndex] == i && !o.isConsumptionStopped {
@@ -169,7 +174,8 @@ func (cl *clients) endRebalancePause(now sim.Time, m *memberState, o *ownedParti
 	if *since == sim.Never || o.isConsumptionStopped {
 		return
 	}
-	end, sentAt := now, m.fetchStateByBroker[reply.from].sentAt
+	end := now
+	sentAt := m.fetchStateByBroker[reply.from].sentAt
 	hadBacklog := p.endEntryIndex > p.firstEntryIndex &&
 		cl.cluster.batches[reply.logEntries[p.firstEntryIndex].batch].firstAppendAt <= sentAt
 	if !hadBacklog && sentAt >= *since {
@@ -187,7 +193,8 @@ func (m *memberState) handleFetchError(o *ownedPartition, p *partitionData, summ
 	switch {
 	case m.rules.Metadata != clientrules.MetadataAfterMinAge:
 		if p.leader > 0 && p.leaderEpoch > m.leaderEpochs[p.groupPartition] {
-			m.leaderByPartition[p.groupPartition], m.leaderEpochs[p.groupPartition] = nodeID(p.leader)-1, p.leaderEpoch
+			m.leaderByPartition[p.groupPartition] = nodeID(p.leader) - 1
+			m.leaderEpochs[p.groupPartition] = p.leaderEpoch
 		}
 		summary.needsMetadataRefresh = summary.needsMetadataRefresh || p.errorCode != fetchUnknownEpoch
 		return
@@ -294,7 +301,8 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 		return
 	}
 	cl.logPolledRecords(now, i)
-	m.isWaitingInPoll, m.isProcessing = false, true
+	m.isWaitingInPoll = false
+	m.isProcessing = true
 	m.planCommitWaits()
 	commitFirst := m.commitTiming == scenario.CommitBeforeProcessing && m.awaitsCommitFirst() && !m.calls.impliesCommits
 	m.processingStart = sim.Never
@@ -345,10 +353,12 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 		}
 	}
 	if m.fetchBufferHead == len(m.fetchBuffer) {
-		m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+		m.fetchBuffer = m.fetchBuffer[:0]
+		m.fetchBufferHead = 0
 	} else if m.fetchBufferHead > 64 && m.fetchBufferHead > len(m.fetchBuffer)/2 {
 		n := copy(m.fetchBuffer, m.fetchBuffer[m.fetchBufferHead:])
-		m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:n], 0
+		m.fetchBuffer = m.fetchBuffer[:n]
+		m.fetchBufferHead = 0
 	}
 }
 
@@ -367,7 +377,8 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 			continue
 		}
 		if c.nextRecord < 0 {
-			c.nextRecord, c.indexInBatch = batch.firstRecord, 0
+			c.nextRecord = batch.firstRecord
+			c.indexInBatch = 0
 		}
 		for c.indexInBatch < batch.recordCount && c.nextRecord >= 0 {
 			offset := e.baseOffset + kafka.Offset(c.indexInBatch)
@@ -385,7 +396,8 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 				n = m.addToPoll(o, e, c, &cl.cluster.records[c.nextRecord], *room)
 				*room -= int64(n)
 			}
-			c.nextRecord, c.indexInBatch = cl.cluster.splitRange(c.nextRecord, n), c.indexInBatch+n
+			c.nextRecord = cl.cluster.splitRange(c.nextRecord, n)
+			c.indexInBatch += n
 		}
 		o.polledOffset = max(o.polledOffset, e.baseOffset+kafka.Offset(batch.recordCount))
 		c.logEntryIndex++
@@ -396,14 +408,22 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 
 // addToPoll adds at most room records of the next range of a chunk to the current poll, and returns their number.
 func (m *memberState) addToPoll(o *ownedPartition, e *logEntry, c *fetchedChunk, r *recordRange, room int64) int32 {
-	n, offset := int32(min(int64(r.count), room)), e.baseOffset+kafka.Offset(c.indexInBatch)
+	n := int32(min(int64(r.count), room))
+	offset := e.baseOffset + kafka.Offset(c.indexInBatch)
 	if n > 1 && processesSingleRecords(&m.config.Processing) {
 		n = 1
 	}
 	p := appendZero(&m.polledRecords)
-	p.record, p.count, p.groupPartitionIndex, p.batch = c.nextRecord, n, c.groupPartitionIndex, e.batch
-	p.offset, p.createdAt, p.assignmentID = offset, r.first, o.assignmentID
-	o.polledOffset, o.polledEpoch, o.polledTimestamp = offset+kafka.Offset(n), e.leaderEpoch, r.at(n-1)
+	p.record = c.nextRecord
+	p.count = n
+	p.groupPartitionIndex = c.groupPartitionIndex
+	p.batch = e.batch
+	p.offset = offset
+	p.createdAt = r.first
+	p.assignmentID = o.assignmentID
+	o.polledOffset = offset + kafka.Offset(n)
+	o.polledEpoch = e.leaderEpoch
+	o.polledTimestamp = r.at(n - 1)
 	return n
 }
 

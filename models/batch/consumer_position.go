@@ -14,7 +14,9 @@ import (
 // setPosition sets the fetch, poll and processed offsets of an owned partition.
 func (cl *clients) setPosition(m *memberState, o *ownedPartition, at kafka.Offset, source eventlog.StartOffsetSource) {
 	cl.notePosition(m, o.groupPartitionIndex, at, source)
-	o.fetchOffset, o.polledOffset, o.processedOffset = at, at, at
+	o.fetchOffset = at
+	o.polledOffset = at
+	o.processedOffset = at
 	o.polledEpoch = replication.NoEpoch
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	g.processedOffsets[o.groupPartitionIndex] = at
@@ -27,7 +29,8 @@ func (cl *clients) setPosition(m *memberState, o *ownedPartition, at kafka.Offse
 func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.config.Config
-	o.fetchedEpoch, o.positionResetReason = replication.NoEpoch, eventlog.FromAutoOffsetReset
+	o.fetchedEpoch = replication.NoEpoch
+	o.positionResetReason = eventlog.FromAutoOffsetReset
 	switch {
 	case c.ResetNone:
 		o.isConsumptionStopped = true
@@ -35,9 +38,11 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 		cl.addWarning(diag.NoValidOffset.Warning(
 			"a consumer in group " + m.config.Name + " stopped because it has no valid offset and auto.offset.reset is none"))
 	case c.ResetDuration > 0 && m.rules.ValidatesPositions:
-		o.fetchOffset, o.positionHint = positionAtAgeBeforeNewest, int64(c.ResetDuration)
+		o.fetchOffset = positionAtAgeBeforeNewest
+		o.positionHint = int64(c.ResetDuration)
 	case c.ResetDuration > 0:
-		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(now.Add(-c.ResetDuration))
+		o.fetchOffset = positionAtTimestamp
+		o.positionHint = int64(now.Add(-c.ResetDuration))
 	case c.ResetEarliest:
 		o.fetchOffset = positionEarliest
 	default:
@@ -63,12 +68,15 @@ func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartitio
 	cl.cluster.consumers.groups[m.groupIndex].positionHistories[o.groupPartitionIndex].reset = way.OffsetOutOfRange
 	switch {
 	case m.rules.WaitsForOffset:
-		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
+		o.fetchOffset = positionEarliest
+		o.positionResetReason = eventlog.FromLogStart
 	case !m.rules.ValidatesPositions || c.ResetNone || o.polledEpoch == replication.NoEpoch:
 	case p.fromOffset < p.highWatermark: // Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
-		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
+		o.fetchOffset = positionEarliest
+		o.positionResetReason = eventlog.FromLogStart
 	case c.ResetRewind > 0:
-		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(o.polledTimestamp.Add(-c.ResetRewind))
+		o.fetchOffset = positionAtTimestamp
+		o.positionHint = int64(o.polledTimestamp.Add(-c.ResetRewind))
 		o.positionResetReason = eventlog.FromOneMinuteRewind
 	}
 }

@@ -34,7 +34,8 @@ func TestOffsetResetWhenPositionIsBeyondLogEnd(t *testing.T) {
 				return
 			}
 			checked = true
-			o, processed := m.ownedPartitions[0], w.cluster.consumers.groups[0].processedOffsets[0]
+			o := m.ownedPartitions[0]
+			processed := w.cluster.consumers.groups[0].processedOffsets[0]
 			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{fromOffset: o.polledOffset, toOffset: o.polledOffset + 1})
 			p := partitionData{partition: o.partition, fromOffset: o.fetchOffset, logPosition: o.positionHint, leaderEpoch: m.leaderEpochs[0], lastFetchedEpoch: replication.NoEpoch}
 			w.servers.checkConsumerFetchPartition(&p, 0, &m.config.Config)
@@ -66,7 +67,8 @@ func TestResetByDurationOnEmptyLog(t *testing.T) {
 		if len(eventLog.ConsumerPositionChanges) != 1 || eventLog.ConsumerPositionChanges[0].Source != eventlog.FromResetByDuration {
 			t.Fatalf("%s: positions %v", client, eventLog.ConsumerPositionChanges)
 		}
-		p, want := &eventLog.ConsumerPositionChanges[0], 0.0
+		p := &eventLog.ConsumerPositionChanges[0]
+		want := 0.0
 		if skips {
 			assertBetween(t, "seconds until Java looks again", p.At.Seconds(), 20, 30) // Expect one request timeout after the first lookup, which happened up to 10 s before the load started.
 			want = p.At.Seconds() - 5

@@ -66,7 +66,8 @@ func (r *polledRecord) computeTimeUntil(elapsed time.Duration) time.Duration {
 	if r.count == 1 || r.isParallel {
 		return time.Duration(r.count) * min(r.baseProcessingTime, max(0, elapsed-r.startDelay))
 	}
-	done, perRecord := min(r.finishedCount(elapsed), r.count-1), r.baseProcessingTime/time.Duration(r.count)
+	done := min(r.finishedCount(elapsed), r.count-1)
+	perRecord := r.baseProcessingTime / time.Duration(r.count)
 	if done == 0 {
 		return min(perRecord, max(0, elapsed-r.startDelay))
 	}
@@ -79,13 +80,17 @@ func (c *cluster) takeHead(r *polledRecord, n int32) polledRecord {
 	head.count, head.finishDelay = n, r.finishDelayOf(n-1)
 	if !r.isParallel {
 		head.baseProcessingTime = r.baseProcessingTime / time.Duration(r.count) * time.Duration(n)
-		r.startDelay, r.baseProcessingTime = head.finishDelay, r.baseProcessingTime-head.baseProcessingTime
+		r.startDelay = head.finishDelay
+		r.baseProcessingTime -= head.baseProcessingTime
 	}
 	next, k := c.findRecord(r.record, n)
 	if k > 0 {
 		next = c.splitRange(next, k)
 	}
-	r.record, r.count, r.offset, r.createdAt = next, r.count-n, r.offset+kafka.Offset(n), c.records[next].first
+	r.record = next
+	r.count -= n
+	r.offset += kafka.Offset(n)
+	r.createdAt = c.records[next].first
 	return head
 }
 
@@ -182,7 +187,8 @@ func (c threadFreeTimes) occupy(first int, r *polledRecord) {
 func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency, processingStart sim.Time) {
 	hang := d.hangsUntil.Sub(processingStart)
 	for k := range records {
-		r, t := &records[k], c.firstFreeThread()
+		r := &records[k]
+		t := c.firstFreeThread()
 		r.startDelay = c[t]
 		start := min(max(r.startDelay, hang), maxProcessingTime)
 		work := d.slowedDuration(r.baseProcessingTime) + time.Duration(r.count)*d.commitWait
@@ -196,7 +202,8 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 
 // clientTimeForPoll returns the time that the client library itself spends on the current poll.
 func (m *memberState) clientTimeForPoll() time.Duration {
-	cost, count := host.ClientCPUCostOf(m.config.Client), 0
+	cost := host.ClientCPUCostOf(m.config.Client)
+	count := 0
 	for k := range m.polledRecords {
 		count += int(m.polledRecords[k].count)
 	}
@@ -214,11 +221,14 @@ func (cl *clients) drawProcessingTimes(m *memberState) {
 		}
 		return
 	}
-	cl.undividedPoll, m.polledRecords = append(cl.undividedPoll[:0], m.polledRecords...), m.polledRecords[:0]
-	threads, assigned := int32(p.Threads), int32(0)
+	cl.undividedPoll = append(cl.undividedPoll[:0], m.polledRecords...)
+	m.polledRecords = m.polledRecords[:0]
+	threads := int32(p.Threads)
+	assigned := int32(0)
 	for k := 0; k < len(cl.undividedPoll); {
 		r := &cl.undividedPoll[k]
-		n, base := min(r.count, threads-assigned), p.Time
+		n := min(r.count, threads-assigned)
+		base := p.Time
 		r.isParallel = threads > 1 && r.count > 1
 		if !r.isParallel {
 			n, base = sampler.Next(r.count)
@@ -229,7 +239,8 @@ func (cl *clients) drawProcessingTimes(m *memberState) {
 		} else {
 			k++
 		}
-		part.baseProcessingTime, assigned = base, (assigned+n)%max(1, threads)
+		part.baseProcessingTime = base
+		assigned = (assigned + n) % max(1, threads)
 		m.polledRecords = append(m.polledRecords, part)
 	}
 }
@@ -272,7 +283,8 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	if !m.isProcessing || m.processingStart == sim.Never || len(m.config.Processing.Calls) > 0 {
 		return
 	}
-	from, resumeDelay := pausedAt.Sub(m.processingStart), now.Sub(m.processingStart)
+	from := pausedAt.Sub(m.processingStart)
+	resumeDelay := now.Sub(m.processingStart)
 	threads := cl.processingThreadFreeTimes.reset(m.config.Processing.Threads)
 	cl.cluster.splitPollAt(m, from)
 	begun := 0

@@ -50,13 +50,17 @@ func (cl *clients) updateReadReplica(now sim.Time, i memberID, o *ownedPartition
 
 // followRedirect starts a lease on the follower that a leader has named.
 func (cl *clients) followRedirect(now sim.Time, i memberID, o *ownedPartition, p *partitionData) {
-	m, l := &cl.cluster.consumers.members[i], &o.readReplica
-	lease, age := m.config.ReadReplicaLease(), time.Duration(0)
+	m := &cl.cluster.consumers.members[i]
+	l := &o.readReplica
+	lease := m.config.ReadReplicaLease()
+	age := time.Duration(0)
 	if now <= sim.Time(prologueDuration) && lease > 0 && lease != scenario.Forever { // The consumer has been running for an unknown time before the scenario.
 		random := rng.New(cl.seed, entityName("member/"+m.config.Name, m.indexInGroup), "read replica lease")
 		age = random.UniformDuration(0, lease)
 	}
-	l.follower, l.leaderEpoch, l.expiresAt = p.leader, p.leaderEpoch, now.Add(lease-age)
+	l.follower = p.leader
+	l.leaderEpoch = p.leaderEpoch
+	l.expiresAt = now.Add(lease - age)
 	switch {
 	case m.java.conns[p.leader-1].isMissingFromMetadata:
 		cl.refreshMetadata(now, i, refreshMetadataNow)
@@ -77,7 +81,8 @@ func (cl *clients) leaveFailedFollower(now sim.Time, m *memberState, b nodeID) {
 	for k := range m.ownedPartitions {
 		l := &m.ownedPartitions[k].readReplica
 		if l.follower == kafka.BrokerID(b+1) && (!m.rules.KeepsFailedFollower || now >= l.expiresAt) {
-			l.follower, hasLeft = kafka.NoBroker, true
+			l.follower = kafka.NoBroker
+			hasLeft = true
 		}
 	}
 	if hasLeft {
@@ -115,7 +120,8 @@ func (c *cluster) readReplicaOf(group int, groupPartition groupPartitionID) int 
 // noteEndlessFollowerRead sets a delivery delay without an end if, at the end of the run, a group still
 // waits for a follower that is out of the ISR.
 func (w *world) noteEndlessFollowerRead(read *GroupImpact, p kafka.PartitionID, groupPartition groupPartitionID) {
-	c, now := &w.cluster, w.engine.Now()
+	c := &w.cluster
+	now := w.engine.Now()
 	follower := slices.Index(c.replicaAssignments[p], kafka.BrokerID(c.readReplicaOf(read.GroupIndex, groupPartition)))
 	leader, hasLeader := c.leaderOf(p)
 	if follower < 0 || !hasLeader || leader.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(follower)) {

@@ -82,10 +82,12 @@ func (cl *clients) failsOnFirstAttempt(g *scenario.Group, r recordID) bool {
 // from a retry topic are also left for later if their retry delay has not elapsed.
 func (cl *clients) decideAttemptResults(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	waiting, kept := cl.waitingPartitions[:0], m.polledRecords[:0]
+	waiting := cl.waitingPartitions[:0]
+	kept := m.polledRecords[:0]
 	for _, r := range m.polledRecords {
 		if len(waiting) > 0 && m.config.Processing.Failing.BackoffBlocksConsumer() {
-			r.result, r.baseProcessingTime = attemptPostponed, 0
+			r.result = attemptPostponed
+			r.baseProcessingTime = 0
 			kept = append(kept, r)
 			continue
 		}
@@ -105,7 +107,8 @@ func (cl *clients) decideAttemptResults(now sim.Time, i memberID) {
 		}
 		kept = append(kept, r)
 	}
-	m.polledRecords, cl.waitingPartitions = kept, waiting
+	m.polledRecords = kept
+	cl.waitingPartitions = waiting
 }
 
 // attemptProcessing returns the result of one attempt to process a record.
@@ -139,19 +142,24 @@ func (cl *clients) onServiceCallFailed(now sim.Time, i memberID, r *polledRecord
 	}
 	r.result = attemptRetryInPlace
 	for k := m.nextServiceCallIndex; k < m.firstPostponedRecordIndex; k++ {
-		m.polledRecords[k].result, m.polledRecords[k].finishDelay = attemptPostponed, 0
+		m.polledRecords[k].result = attemptPostponed
+		m.polledRecords[k].finishDelay = 0
 	}
-	m.unfinishedServiceCalls, m.firstPostponedRecordIndex = m.unfinishedServiceCalls-(m.firstPostponedRecordIndex-m.nextServiceCallIndex), m.nextServiceCallIndex
+	m.unfinishedServiceCalls -= (m.firstPostponedRecordIndex - m.nextServiceCallIndex)
+	m.firstPostponedRecordIndex = m.nextServiceCallIndex
 	return sim.Never
 }
 
 // countFailedAttempt counts a failed attempt and returns what happens to the record next.
 func (cl *clients) countFailedAttempt(now sim.Time, i memberID, r *polledRecord) attemptResult {
 	m := &cl.cluster.consumers.members[i]
-	rule, failedRecords, id := m.config.Processing.Failing, cl.cluster.consumers.groups[m.groupIndex].failedRecords, cl.failureKey(r.record, m.groupIndex)
+	rule := m.config.Processing.Failing
+	failedRecords := cl.cluster.consumers.groups[m.groupIndex].failedRecords
+	id := cl.failureKey(r.record, m.groupIndex)
 	x, failedBefore := failedRecords[id]
 	if !failedBefore {
-		x.originalRecord, x.firstFailureAt = *r, now
+		x.originalRecord = *r
+		x.firstFailureAt = now
 	}
 	x.failureCount++
 	if rule.BackoffBlocksConsumer() {
@@ -293,8 +301,13 @@ func (cl *clients) seekToBlockedRecords(now sim.Time, i memberID) {
 // until time at.
 func (cl *clients) seek(now sim.Time, i memberID, o *ownedPartition, to kafka.Offset, at sim.Time) {
 	cl.dropBufferedData(i, o.groupPartitionIndex)
-	o.bufferedChunkCount, o.pendingFetchBroker = 0, -1 // Abandon the fetch in flight, because it is for the old position.
-	o.fetchOffset, o.polledOffset, o.fetchedEpoch, o.nextFetchAt = to, to, o.polledEpoch, at
+	// Abandon the fetch in flight, because it is for the old position.
+	o.bufferedChunkCount = 0
+	o.pendingFetchBroker = -1
+	o.fetchOffset = to
+	o.polledOffset = to
+	o.fetchedEpoch = o.polledEpoch
+	o.nextFetchAt = at
 	cl.cluster.noteRetry(i, o, to, at)
 	if at > now || cl.cluster.consumers.members[i].rules.Prefetches {
 		cl.engine.Schedule(max(now, at), evConsumerFetchRetry, cl.cluster.consumers.members[i].node, 0)

@@ -44,8 +44,10 @@ func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 func (cl *clients) startBackoffSleep(now sim.Time, m *memberState) {
 	cl.cluster.setActivity(now, m, backingOff)
 	m.pollGeneration++
-	m.retryBackoffSleep.pollGeneration, m.retryBackoffSleep.asleep = m.pollGeneration, true
-	m.isProcessing, m.processingStart = true, sim.Never
+	m.retryBackoffSleep.pollGeneration = m.pollGeneration
+	m.retryBackoffSleep.asleep = true
+	m.isProcessing = true
+	m.processingStart = sim.Never
 	cl.engine.Schedule(m.retryBackoffSleep.endsAt, evPollProcessingDone, m.node, m.pollGeneration)
 }
 

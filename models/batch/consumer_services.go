@@ -17,9 +17,11 @@ func (cl *clients) resetServices() {
 	if len(spec.Services) == 0 {
 		return
 	}
-	calledServices, stopsRetrying := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
+	calledServices := make([][]int, len(spec.Groups))
+	stopsRetrying := make([]bool, len(spec.Groups))
 	for g := range spec.Groups {
-		calledServices[g], stopsRetrying[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
+		calledServices[g] = spec.Groups[g].Processing.Calls
+		stopsRetrying[g] = !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 	}
 	for i := range spec.Services {
 		p := servicePublisher{waitsForAck: spec.Services[i].Acknowledged, reachesKafka: len(spec.ReachablePublishingServices(i)) > 0}
@@ -46,9 +48,11 @@ func (cl *clients) startServiceCalls(i memberID) {
 	m.pollGeneration++
 	m.firstPostponedRecordIndex = 0
 	for ; m.firstPostponedRecordIndex < len(m.polledRecords) && m.polledRecords[m.firstPostponedRecordIndex].result != attemptPostponed; m.firstPostponedRecordIndex++ {
-		m.polledRecords[m.firstPostponedRecordIndex].startDelay, m.polledRecords[m.firstPostponedRecordIndex].finishDelay = maxProcessingTime, maxProcessingTime
+		m.polledRecords[m.firstPostponedRecordIndex].startDelay = maxProcessingTime
+		m.polledRecords[m.firstPostponedRecordIndex].finishDelay = maxProcessingTime
 	}
-	m.nextServiceCallIndex, m.unfinishedServiceCalls = 0, m.firstPostponedRecordIndex
+	m.nextServiceCallIndex = 0
+	m.unfinishedServiceCalls = m.firstPostponedRecordIndex
 	for range min(max(1, m.config.Processing.Threads), m.firstPostponedRecordIndex) {
 		cl.startNextRecordServiceCalls(m.processingStart, i)
 	}

@@ -30,7 +30,8 @@ func (m *memberState) updateKgoPartitionLeader(groupPartition int32, leader node
 	if known && m.leaderByPartition[groupPartition] == leader && m.leaderEpochs[groupPartition] == epoch {
 		return false
 	}
-	m.leaderByPartition[groupPartition], m.leaderEpochs[groupPartition] = leader, epoch
+	m.leaderByPartition[groupPartition] = leader
+	m.leaderEpochs[groupPartition] = epoch
 	if at := m.ownedIndexByPartition[groupPartition]; known && at >= 0 {
 		m.ownedPartitions[at].requireValidation()
 	}
@@ -54,19 +55,25 @@ func (cl *clients) restartKgoConsumerSession(now sim.Time, i memberID) {
 	for b := range m.fetchStateByBroker {
 		s := &m.fetchStateByBroker[b]
 		if s.inFlight {
-			s.inFlight, s.requestID, s.conn.incarnation = false, 0, notConnected
+			s.inFlight = false
+			s.requestID = 0
+			s.conn.incarnation = notConnected
 		}
 		s.nextFetchAt = min(s.nextFetchAt, now)
 	}
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
 		cl.releaseFetchResponse(c.fetchResponseID)
 	}
-	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+	m.fetchBuffer = m.fetchBuffer[:0]
+	m.fetchBufferHead = 0
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]
-		o.pendingFetchBroker, o.bufferedChunkCount, o.nextFetchAt = -1, 0, min(o.nextFetchAt, now)
+		o.pendingFetchBroker = -1
+		o.bufferedChunkCount = 0
+		o.nextFetchAt = min(o.nextFetchAt, now)
 		if o.fetchOffset >= 0 {
-			o.fetchOffset, o.fetchedEpoch = o.polledOffset, o.polledEpoch
+			o.fetchOffset = o.polledOffset
+			o.fetchedEpoch = o.polledEpoch
 		}
 		if o.positionValidation != positionValidated {
 			o.positionValidation = validationDue
@@ -106,7 +113,8 @@ func (cl *clients) sendPositionValidations(now sim.Time, i memberID) {
 				id = cl.net.newMessage(msgValidateOffset, m.node, b)
 				cl.net.lastRequestID++
 			}
-			o.positionValidation, o.validationID = validationInFlight, cl.net.lastRequestID
+			o.positionValidation = validationInFlight
+			o.validationID = cl.net.lastRequestID
 			msg := &cl.net.messages[id]
 			msg.partitions = append(msg.partitions, partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, leaderEpoch: m.leaderEpochs[o.groupPartitionIndex]})
 		}
@@ -118,7 +126,8 @@ func (cl *clients) sendPositionValidations(now sim.Time, i memberID) {
 		msg.bytes = 60 + 30*int64(len(msg.partitions))
 		cl.net.attachToConnection(id, cl.kgoConnID(now, m, b))
 		to := cl.getOrOpenKgoConn(now, m.node, b, &m.kgo.conns[b])
-		msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
+		msg.toIncarnation = to.incarnation
+		msg.connectTimeout = to.dialTimeout
 		cl.engine.Schedule(now.Add(to.requestTimeout), evOffsetValidationTimer, m.node, msg.requestNumber)
 		cl.net.send(id, to.readyAt)
 	}
@@ -138,7 +147,8 @@ func (cl *clients) onValidationRequest(now sim.Time, id msgID) {
 // onValidationResponse handles an OffsetForLeaderEpoch response at a consumer.
 func (cl *clients) onValidationResponse(now sim.Time, id msgID) {
 	msg := &cl.net.messages[id]
-	i, requestID := cl.memberOf(msg.to), msg.requestNumber
+	i := cl.memberOf(msg.to)
+	requestID := msg.requestNumber
 	m := &cl.cluster.consumers.members[i]
 	m.kgo.conns[msg.from].lastUsedAt = now
 	for k := range msg.partitions {
@@ -162,7 +172,8 @@ func (cl *clients) scheduleValidationRetry(now sim.Time, i memberID, requestID i
 	failed := false
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.positionValidation == validationInFlight {
-			o.positionValidation, failed = validationBackoff, true
+			o.positionValidation = validationBackoff
+			failed = true
 		}
 	}
 	if failed {
@@ -180,7 +191,8 @@ func (cl *clients) onValidationTimer(now sim.Time, i memberID, requestID int64) 
 	wasBackingOff := false
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.positionValidation == validationBackoff {
-			o.positionValidation, wasBackingOff = validationDue, true
+			o.positionValidation = validationDue
+			wasBackingOff = true
 		}
 	}
 	if wasBackingOff {

@@ -32,13 +32,16 @@ func (cl *clients) resetConsumers() {
 		}
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
 		if combinesCalls(&p.spec.Groups[g]) && p.spec.Groups[g].CommitTiming() != scenario.CommitAfterProcessing {
-			state.impliedCommits, state.waits.hasMixedWork = make([]impliedCommit, n), true
+			state.impliedCommits = make([]impliedCommit, n)
+			state.waits.hasMixedWork = true
 		}
 		if p.spec.Groups[g].Processing.Failing != nil {
 			state.failedRecords = map[recordID]failedRecordState{}
 		}
 		for k := range n {
-			state.committedOffsets[k], state.ownerByPartition[k], state.consumptionStoppedAt[k] = -1, -1, sim.Never
+			state.committedOffsets[k] = -1
+			state.ownerByPartition[k] = -1
+			state.consumptionStoppedAt[k] = sim.Never
 		}
 		c.groups = append(c.groups, state)
 		c.scalerByGroup = append(c.scalerByGroup, newGroupScaler(&p.spec.Groups[g], g, cl.seed))
@@ -56,7 +59,8 @@ func (cl *clients) resetConsumers() {
 // before the scenario begins. Forming the group from scratch would take longer than the simulated
 // setup period before the load starts, and would leave all heartbeats in phase.
 func (cl *clients) initStableGroup(group int) {
-	gp, spec := &cl.topology.groups[group], &cl.topology.spec.Groups[group]
+	gp := &cl.topology.groups[group]
+	spec := &cl.topology.spec.Groups[group]
 	machine := cl.cluster.consumers.groups[group].stateMachine
 	if gp.gainsPartitions {
 		machine.OnTopicMetadata(cl.currentPartitionCounts(group))
@@ -126,7 +130,8 @@ func (cl *clients) addMember(i int) {
 		m.ownedIndexByPartition[k] = -1
 	}
 	for b := range m.fetchStateByBroker {
-		m.fetchStateByBroker[b].delayedFetchRequest, m.fetchStateByBroker[b].timeoutAt = noMessage, sim.Never
+		m.fetchStateByBroker[b].delayedFetchRequest = noMessage
+		m.fetchStateByBroker[b].timeoutAt = sim.Never
 		m.fetchStateByBroker[b].conn.incarnation = notConnected
 	}
 	cl.cluster.consumers.members = append(cl.cluster.consumers.members, m)

@@ -128,9 +128,11 @@ func (cl *clients) sendShareRequest(now sim.Time, m *memberState, b nodeID, acks
 // onShareResponse buffers the acquired records of a response. They are processed even if their
 // partition is no longer assigned, or their locks have expired.
 func (cl *clients) onShareResponse(now sim.Time, i memberID, id msgID) {
-	m, msg := &cl.cluster.consumers.members[i], &cl.net.messages[id]
+	m := &cl.cluster.consumers.members[i]
+	msg := &cl.net.messages[id]
 	s := &m.share.sessions[msg.from]
-	s.isOpen, m.fetchStateByBroker[msg.from].consecutiveFailures = true, 0
+	s.isOpen = true
+	m.fetchStateByBroker[msg.from].consecutiveFailures = 0
 	m.share.records = append(m.share.records, s.response...)
 	var summary fetchSummary
 	for k := range msg.partitions {
@@ -166,7 +168,8 @@ func (cl *clients) pollShareRecords(now sim.Time, i memberID) {
 			})
 		}
 		cl.logPolledRecords(now, i)
-		m.isWaitingInPoll, m.isProcessing = false, true
+		m.isWaitingInPoll = false
+		m.isProcessing = true
 		cl.startProcessing(now, i)
 		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 			return machine.OnProcessingStarted(now, out)
@@ -224,7 +227,8 @@ func (cl *clients) countProcessedShareRecords(now sim.Time, i memberID) {
 			g.updateShareOffsets(r.groupPartitionIndex)
 		}
 	}
-	m.polledRecords, m.isProcessing = m.polledRecords[:0], false
+	m.polledRecords = m.polledRecords[:0]
+	m.isProcessing = false
 	cl.logPollEnd(now, i)
 }
 
@@ -242,7 +246,9 @@ func (cl *clients) closeShareSessions(now sim.Time, i memberID, isGraceful bool)
 		}
 		cl.closeShareSession(now, i, nodeID(b))
 	}
-	m.share.records, m.share.isFlushing, m.share.isHostLost = m.share.records[:0], false, false
+	m.share.records = m.share.records[:0]
+	m.share.isFlushing = false
+	m.share.isHostLost = false
 }
 
 // closeShareSession ends a consumer's session with a broker. If the broker sees the connection

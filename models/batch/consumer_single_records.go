@@ -120,7 +120,8 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 	if !c.canCombine {
 		return m.config.Config.MaxPollRecords
 	}
-	c.areCombined, c.impliesCommits = false, false
+	c.areCombined = false
+	c.impliesCommits = false
 	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) + host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
 	period := min(maxCombinedCallTime, cl.nextFaultAt(now, m).Sub(now))
 	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
@@ -139,9 +140,11 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 
 // planCommitWaits adds the latency of its implied commits to the poll that a consumer has just filled.
 func (m *memberState) planCommitWaits() {
-	c, d := &m.calls, &m.downstreamDependency
+	c := &m.calls
+	d := &m.downstreamDependency
 	c.impliesCommits = c.impliesCommits && m.isCommitDue()
-	c.finalCommitWait, d.commitWait = 0, 0
+	c.finalCommitWait = 0
+	d.commitWait = 0
 	if !c.impliesCommits {
 		return
 	}
@@ -155,7 +158,8 @@ func (m *memberState) planCommitWaits() {
 	c.impliedCallCount += calls
 	d.commitWait = c.commitLatency
 	if m.commitTiming == scenario.CommitAfterEachPoll {
-		c.finalCommitWait, d.commitWait = c.commitLatency, c.commitLatency-c.commitLatency/time.Duration(calls)
+		c.finalCommitWait = c.commitLatency
+		d.commitWait = c.commitLatency - c.commitLatency/time.Duration(calls)
 	}
 }
 
@@ -175,7 +179,8 @@ func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]
-		p, offset := o.groupPartitionIndex, o.processedOffset
+		p := o.groupPartitionIndex
+		offset := o.processedOffset
 		if m.awaitsCommitFirst() {
 			offset = m.receivedOffset(o)
 		}
@@ -226,7 +231,8 @@ func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.
 	c := &m.calls
 	latency := now.Sub(c.commitSentAt)
 	g := &cl.cluster.consumers.groups[m.groupIndex]
-	c.hasTimedOut, c.sampleExpiresAt = c.hasTimedOut && err != groups.NoGroupError, 0
+	c.hasTimedOut = c.hasTimedOut && err != groups.NoGroupError
+	c.sampleExpiresAt = 0
 	if !c.canCombine || err != groups.NoGroupError || latency >= maxCombinedCallTime || g.coordinator < 0 {
 		return
 	}

@@ -68,7 +68,9 @@ func (cl *clients) startTaskFlush(now sim.Time, i memberID) bool {
 	cl.cluster.setActivity(now, m, committing)
 	m.pollGeneration++
 	m.flush.pollGeneration = m.pollGeneration
-	m.isWaitingInPoll, m.isProcessing, m.processingStart = false, true, sim.Never
+	m.isWaitingInPoll = false
+	m.isProcessing = true
+	m.processingStart = sim.Never
 	cl.flushNextTask(now, i)
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnProcessingStarted(now, out)
@@ -101,7 +103,8 @@ func (cl *clients) flushNextTask(now sim.Time, i memberID) {
 // (TaskExecutor.commitOffsetsOrTransaction).
 func (cl *clients) commitFlushedTasks(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.isProcessing, m.flush.pollGeneration = false, 0
+	m.isProcessing = false
+	m.flush.pollGeneration = 0
 	if m.isExactlyOnce() && m.isTxnCommitDue {
 		cl.commitConsumerTxn(now, i)
 		return

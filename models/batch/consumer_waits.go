@@ -94,7 +94,8 @@ func newGroupWaits(g *scenario.Group, partitions int) groupWaits {
 		hasMixedWork: g.IsShareGroup() || g.Processing.Failing != nil || len(g.Processing.Calls) > 0,
 	}
 	for k := range groupPartitionID(partitions) {
-		w.partitions[k].silentBroker, w.partitions[k].follower = noNode, noNode
+		w.partitions[k].silentBroker = noNode
+		w.partitions[k].follower = noNode
 		w.setStatus(0, k, partitionStatus{blocker: wait.MemberStarting})
 	}
 	return w
@@ -131,7 +132,8 @@ func (c *cluster) changeActivity(now sim.Time, m *memberState, kind activityKind
 	}
 	w.activities.trim(now)
 	w.activities.set(now, activity{kind: kind})
-	w.current, w.workDividedTo = kind, now
+	w.current = kind
+	w.workDividedTo = now
 }
 
 // divideWork brings the history of a consumer that is processing a poll up to date. What the time was
@@ -151,14 +153,16 @@ func (c *cluster) divideWork(now sim.Time, m *memberState) {
 // measureWork adds up how the threads of a consumer spent a period of the current poll. A thread
 // computes first, and whatever a slowdown or a service adds follows.
 func (c *cluster) measureWork(m *memberState, p period) workMix {
-	g, hangsUntil := &c.consumers.groups[m.groupIndex], m.downstreamDependency.hangsUntil
+	g := &c.consumers.groups[m.groupIndex]
+	hangsUntil := m.downstreamDependency.hangsUntil
 	if c.net.processes[m.node].paused {
 		return workMix{stuck: p.seconds()}
 	}
 	mix := workMix{processing: p.overlapSeconds(p.from, m.processingStart), repeatEvent: g.repeatEvent()}
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
-		start, end := m.processingStart.Add(r.startDelay), m.processingStart.Add(r.finishDelay)
+		start := m.processingStart.Add(r.startDelay)
+		end := m.processingStart.Add(r.finishDelay)
 		if start >= p.to || end <= p.from {
 			continue
 		}
@@ -211,7 +215,9 @@ func (c *cluster) noteExit(now sim.Time, m *memberState, trigger wait.Event) {
 	if m.indexInGroup >= c.consumers.scalerByGroup[m.groupIndex].desiredMemberCount {
 		trigger = wait.RebalanceAfterScaling
 	}
-	m.waits.departure, m.waits.startingFrom, m.waits.wasEvictedWhileBusy = trigger, 0, false
+	m.waits.departure = trigger
+	m.waits.startingFrom = 0
+	m.waits.wasEvictedWhileBusy = false
 	c.consumers.groups[m.groupIndex].waits.hasFailedOver = false
 	c.noteDeparture(m, trigger)
 	c.setActivity(now, m, polling)
@@ -221,7 +227,8 @@ func (c *cluster) noteExit(now sim.Time, m *memberState, trigger wait.Event) {
 func (cl *clients) noteLostPartitions(m *memberState) {
 	trigger := wait.RebalanceAfterFailure
 	if m.waits.wasEvictedWhileBusy {
-		trigger, m.waits.wasEvictedWhileBusy = wait.RebalanceAfterEviction, false
+		trigger = wait.RebalanceAfterEviction
+		m.waits.wasEvictedWhileBusy = false
 	} else if m.coordinator < 0 || cl.servers.isUnresponsiveTo(m.coordinator, m.node) {
 		trigger = wait.CoordinatorFailover
 	}

@@ -52,7 +52,8 @@ func (w *groupWaits) readStatus(i memberID, o *ownedPartition, b nodeID) partiti
 
 // noteRetry records that consumer i fetches a partition again from the given offset and time, after a failure.
 func (c *cluster) noteRetry(i memberID, o *ownedPartition, offset kafka.Offset, at sim.Time) {
-	now, w := c.engine.Now(), &c.consumers.groups[c.consumers.members[i].groupIndex].waits
+	now := c.engine.Now()
+	w := &c.consumers.groups[c.consumers.members[i].groupIndex].waits
 	p := &w.partitions[o.groupPartitionIndex]
 	p.retryAt = at
 	if at <= now {
@@ -70,14 +71,16 @@ func (c *cluster) noteRetry(i memberID, o *ownedPartition, offset kafka.Offset, 
 // at once. At every ticksPerArchive-th tick, the scan also archives the waits of backlogs.
 func (cl *clients) scanPartitions(now sim.Time, group int) {
 	c := cl.cluster
-	g, isArchiving := &c.consumers.groups[group], c.metrics.samplingTickCount%ticksPerArchive == 0
+	g := &c.consumers.groups[group]
+	isArchiving := c.metrics.samplingTickCount%ticksPerArchive == 0
 	if !g.waits.needsScan && !isArchiving || cl.explainsOnlyStalls() {
 		return
 	}
 	g.waits.needsScan = false
 	census := groupCensus{clients: cl, now: now, group: group}
 	for k := range groupPartitionID(len(g.waits.partitions)) {
-		p, partition := &g.waits.partitions[k], cl.topology.groups[group].partitions[k].partition
+		p := &g.waits.partitions[k]
+		partition := cl.topology.groups[group].partitions[k].partition
 		leader, hasLeader := c.leaderOf(partition)
 		isOffline := !hasLeader || noLeaderStages.has(c.writes.partitions[partition].outages.open.stage) // Its log is unknown.
 		if isOffline || leader.log.endOffset > c.processedOffset(g, k) || p.status.blocker != "" {
@@ -140,7 +143,8 @@ func (s *groupCensus) statusOf(k groupPartitionID) partitionStatus {
 }
 
 func (s *groupCensus) statusWithoutOwner(k groupPartitionID) partitionStatus {
-	event, g := s.whyUnassigned(), s.state()
+	event := s.whyUnassigned()
+	g := s.state()
 	at := &s.topology.partitions[s.topology.groups[s.group].partitions[k].partition]
 	isNew := !g.waits.partitions[k].wasAssigned && at.numberInTopic >= s.topology.topics[at.topicIndex].initialPartitionCount
 	if isNew && event == g.waits.trigger && g.stateMachine.State() == groups.GroupStable {
@@ -152,7 +156,8 @@ func (s *groupCensus) statusWithoutOwner(k groupPartitionID) partitionStatus {
 // statusOfSharePartition follows the member that holds the oldest unprocessed record, or else a member
 // that can acquire it.
 func (s *groupCensus) statusOfSharePartition(k groupPartitionID) partitionStatus {
-	x, members := &s.state().sharePartitions[k], s.members()
+	x := &s.state().sharePartitions[k]
+	members := s.members()
 	var reader *memberState
 	for n := range members {
 		m := &members[n]
@@ -187,7 +192,8 @@ func (s *groupCensus) fetchBlocker(m *memberState, o *ownedPartition) wait.Event
 		return outage.event()
 	}
 	leader, _ := s.cluster.leaderOf(o.partition)
-	b, g := m.fetchSource(o), s.state()
+	b := m.fetchSource(o)
+	g := s.state()
 	isFollowerRead := b != m.leaderByPartition[o.groupPartitionIndex]
 	isRetrying := g.waits.partitions[o.groupPartitionIndex].retryAt > s.now
 	switch {
@@ -231,7 +237,8 @@ func (s *groupCensus) whyUnassigned() wait.Event {
 }
 
 func (s *groupCensus) findAbsence() wait.Event {
-	g, count := s.state(), s.countMembers()
+	g := s.state()
+	count := s.countMembers()
 	switch {
 	case count.running == 0 && count.cutOff > 0: // No other consumer could take over.
 		return wait.RequestTimeout
@@ -255,7 +262,8 @@ func (s *groupCensus) findAbsence() wait.Event {
 type memberCounts struct{ running, liveSessions, stuck, cutOff, starting, withoutNode int }
 
 func (s *groupCensus) countMembers() (count memberCounts) {
-	members, scaler := s.members(), &s.cluster.consumers.scalerByGroup[s.group]
+	members := s.members()
+	scaler := &s.cluster.consumers.scalerByGroup[s.group]
 	for n := range members {
 		m := &members[n]
 		switch readyAt := scaler.readyAtByMember[n]; {

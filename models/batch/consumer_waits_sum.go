@@ -31,7 +31,8 @@ func (c *cluster) hasOldBacklog(now sim.Time, group int, k groupPartitionID, lea
 
 // archiveWaits adds the recent waits of a partition to its clock, before the histories drop them.
 func (c *cluster) archiveWaits(now sim.Time, group int, k groupPartitionID) {
-	p, parts := &c.consumers.groups[group].waits.partitions[k], &c.consumers.partsBuffer
+	p := &c.consumers.groups[group].waits.partitions[k]
+	parts := &c.consumers.partsBuffer
 	if p.backlog == nil {
 		p.backlog = new(wait.Clock)
 	}
@@ -49,7 +50,8 @@ func (w *groupWaits) chargeAbsence(during period) {
 	shares := wait.Parts{{State: wait.MembersDown.On(wait.Consumer), Seconds: 1}}
 	for k := range groupPartitionID(len(w.partitions)) {
 		p := &w.partitions[k]
-		p.backlog, p.archivedTo = new(wait.Clock), during.to
+		p.backlog = new(wait.Clock)
+		p.archivedTo = during.to
 		p.backlog.Charge(during.from.Sub(0), during.to.Sub(0), shares)
 		w.setStatus(during.to, k, partitionStatus{blocker: wait.MembersDown})
 	}
@@ -74,7 +76,8 @@ func (c *cluster) addQueueWaits(parts *wait.Parts, at readPosition, during perio
 	}
 	for piece, status := range p.statuses.during(during) {
 		if at.reader != nil {
-			status.member, status.broker = c.memberOf(at.reader.node), max(0, at.reader.leaderByPartition[at.partition])
+			status.member = c.memberOf(at.reader.node)
+			status.broker = max(0, at.reader.leaderByPartition[at.partition])
 		}
 		c.addStatusWaits(parts, status, piece)
 	}
@@ -85,7 +88,8 @@ func (c *cluster) addQueueWaits(parts *wait.Parts, at readPosition, during perio
 // It is now either repeated, or it failed and has been in a retry topic. This is inferred, not measured: all time
 // that the clock lacks counts as retry backoff if the group has retry topics, and otherwise as reprocessing.
 func (c *cluster) addArchivedWaits(parts *wait.Parts, at readPosition, during period) {
-	g, gp := &c.consumers.groups[at.group], &c.topology.groups[at.group]
+	g := &c.consumers.groups[at.group]
+	gp := &c.topology.groups[at.group]
 	end := parts.Total() + during.seconds()
 	if clock := g.waits.partitions[at.partition].backlog; clock != nil {
 		clock.AddBetween(parts, during.from.Sub(0), during.to.Sub(0))
@@ -113,7 +117,9 @@ func (c *cluster) addStatusWaits(parts *wait.Parts, status partitionStatus, duri
 	path := c.net.fetchPathOf(m.node, status.broker)
 	if path.summedPeriod != during || path.summedStatus != status {
 		c.divideWork(c.engine.Now(), m)
-		path.summedPeriod, path.summedStatus, path.summedParts = during, status, path.summedParts[:0]
+		path.summedPeriod = during
+		path.summedStatus = status
+		path.summedParts = path.summedParts[:0]
 		for piece, a := range m.waits.activities.during(during) {
 			if status.isRetrying && a.kind == polling {
 				a.kind = backingOff
@@ -199,7 +205,8 @@ func addInsteadOf(parts *wait.Parts, state wait.State, others wait.Parts) {
 
 // addDeliveryWaits adds the waits of a record that counts as delivered at the given time.
 func (c *cluster) addDeliveryWaits(parts *wait.Parts, m *memberState, r *polledRecord, at sim.Time) {
-	position, processedAt := readPosition{group: m.groupIndex, partition: r.groupPartitionIndex}, at
+	position := readPosition{group: m.groupIndex, partition: r.groupPartitionIndex}
+	processedAt := at
 	if m.share != nil {
 		position.reader = m
 	}
@@ -211,7 +218,8 @@ func (c *cluster) addDeliveryWaits(parts *wait.Parts, m *memberState, r *polledR
 		position.partition = retry.partition
 		c.addQueueWaits(parts, position, period{retry.dueAt, at})
 		parts.Add(wait.FailedRecord.On(wait.Consumer), retry.dueAt.Sub(retry.firstFailureAt).Seconds())
-		position.partition, processedAt = r.groupPartitionIndex, retry.firstFailureAt
+		position.partition = r.groupPartitionIndex
+		processedAt = retry.firstFailureAt
 	}
 	c.addRecordWaits(parts, position, r, processedAt)
 }

@@ -127,7 +127,8 @@ func (s *servers) appendToMetadataLog(now sim.Time, c *controllerQuorum, reply m
 			c.metadataLog = append(c.metadataLog, change)
 		}
 		s.pendingMetadataChanges = s.pendingMetadataChanges[:0]
-		f.endChangeIndex, f.lastMetadataOffset = len(c.metadataLog), c.stateMachine.MetadataOffset()
+		f.endChangeIndex = len(c.metadataLog)
+		f.lastMetadataOffset = c.stateMachine.MetadataOffset()
 	}
 	switch {
 	case reply == noMessage:
@@ -292,7 +293,8 @@ func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.Brok
 	s.pendingMetadataChanges = changes
 	p.errorCode = uint8(result.Error)
 	if result.Error == controller.AlterOK {
-		p.fromOffset, p.toOffset = kafka.Offset(result.State.ISR), kafka.Offset(result.State.PartitionEpoch)
+		p.fromOffset = kafka.Offset(result.State.ISR)
+		p.toOffset = kafka.Offset(result.State.PartitionEpoch)
 	}
 }
 
@@ -456,6 +458,7 @@ func (s *servers) drawQuorumTimings(c *controllerQuorum) *controller.QuorumRando
 	for i := range d.SplitVoteTimeoutFractions {
 		d.SplitVoteTimeoutFractions[i] = stream.Float64()
 	}
-	d.PreVoteCycleFraction, d.ActivationJitterFraction = stream.Float64(), stream.Float64()
+	d.PreVoteCycleFraction = stream.Float64()
+	d.ActivationJitterFraction = stream.Float64()
 	return d
 }

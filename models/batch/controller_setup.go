@@ -12,7 +12,8 @@ import (
 // resetControlPlane initializes the controllers and the metadata to the state just after all topics
 // were created.
 func (s *servers) resetControlPlane() {
-	p, plane := s.topology, &s.cluster.controlPlane
+	p := s.topology
+	plane := &s.cluster.controlPlane
 	for i := range p.topics {
 		s.topicConfig = append(s.topicConfig, p.topics[i].config)
 		plane.minISRByTopic = append(plane.minISRByTopic, p.topics[i].config.MinInsyncReplicas)
@@ -20,7 +21,8 @@ func (s *servers) resetControlPlane() {
 	for range p.brokerCount {
 		s.cluster.minISRByBrokerAndTopic = append(s.cluster.minISRByBrokerAndTopic, plane.minISRByTopic...)
 	}
-	plane.controllers, plane.committedPartitionStates = make([]controllerQuorum, len(p.clusters)), make([]kafka.PartitionState, len(p.partitions))
+	plane.controllers = make([]controllerQuorum, len(p.clusters))
+	plane.committedPartitionStates = make([]kafka.PartitionState, len(p.partitions))
 	for i, info := range p.clusters {
 		c := &plane.controllers[i]
 		s.resetControllers(c, info)
@@ -37,7 +39,8 @@ func (s *servers) resetControlPlane() {
 func (s *servers) resetControllers(c *controllerQuorum, info *clusterInfo) {
 	partitions := make([]controller.PartitionInfo, 0, len(info.partitions))
 	for _, id := range info.partitions {
-		t, replicas := &s.topology.topics[s.topology.partitions[id].topicIndex], s.cluster.replicaAssignments[id]
+		t := &s.topology.topics[s.topology.partitions[id].topicIndex]
+		replicas := s.cluster.replicaAssignments[id]
 		partitions = append(partitions, controller.PartitionInfo{
 			Replicas: shiftBrokerIDs(replicas, -info.firstBroker), AbsentReplicaCount: len(replicas) - t.replicationFactor,
 			MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,

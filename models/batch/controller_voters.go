@@ -103,7 +103,8 @@ func (s *servers) startController(now sim.Time, node nodeID) {
 // a majority of the voters.
 func (s *servers) beginVoting(now sim.Time, node nodeID) {
 	s.net.processes[node].votesInQuorum = true
-	c, k := s.cluster.controllersOf(node), s.voterIndex(node)
+	c := s.cluster.controllersOf(node)
+	k := s.voterIndex(node)
 	c.isVoterIsolated[k] = s.isVoterIsolated(node)
 	if !c.isVoterIsolated[k] {
 		s.onVoterUp(now, node)
@@ -112,7 +113,8 @@ func (s *servers) beginVoting(now sim.Time, node nodeID) {
 
 // isVoterIsolated reports whether a voter cannot reach a majority of the voters, counting itself.
 func (s *servers) isVoterIsolated(v nodeID) bool {
-	c, reachable := s.topology.clusterOf(v), 0
+	c := s.topology.clusterOf(v)
+	reachable := 0
 	for _, other := range c.voters {
 		if v == other || s.net.canReach(v, other) {
 			reachable++

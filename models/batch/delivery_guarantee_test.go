@@ -27,7 +27,8 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 			fmt.Sprintf("broker_stop, target: broker %d", 1+s.IntN(3)), fmt.Sprintf("broker_pause, target: broker %d", 1+s.IntN(3)),
 		), lasts)
 	}
-	client, one := pick("java", "java", "franz-go"), "max.in.flight.requests.per.connection: 1, "
+	client := pick("java", "java", "franz-go")
+	one := "max.in.flight.requests.per.connection: 1, "
 	writes := one
 	if client == "franz-go" { // Omit the max.in.flight limit, because franz-go has no such setting.
 		writes = ""
@@ -129,7 +130,8 @@ func TestDelayedCommitDoesNotOverwriteNewerOffset(t *testing.T) {
 func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 	for _, delivery := range []string{"exactly_once", "at_least_once", "at_most_once"} {
 		t.Run(delivery, func(t *testing.T) {
-			duplicated, lost := 0, 0
+			duplicated := 0
+			lost := 0
 			for seed := range uint64(effort.ByTestMode(2, 15, 2000)) {
 				maxCopies, missing := checkDeliveryGuarantee(t, seed, delivery)
 				if maxCopies > 1 {

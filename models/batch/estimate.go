@@ -78,7 +78,8 @@ func estimateSplitsByPolls(spec *scenario.Spec, topic int, t traffic) (ranges, p
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) {
 			splits := max(0, t.records/float64(recordsPerSimulatedPoll(g))-t.ranges)
-			ranges, polls = max(ranges, splits), polls+splits
+			ranges = max(ranges, splits)
+			polls += splits
 		}
 	}
 	return ranges, polls
@@ -316,7 +317,8 @@ func limitToBatchSize(p *scenario.Producer, records float64) float64 {
 func estimateListLengths(spec *scenario.Spec, perRange []float64) (ranges, batches float64) {
 	const margin = 1.02 // for random arrivals
 	for _, t := range estimateTraffic(spec, perRange) {
-		ranges, batches = ranges+float64(margin*t.ranges), batches+float64(margin*t.batches)
+		ranges += float64(margin * t.ranges)
+		batches += float64(margin * t.batches)
 	}
 	return ranges, batches
 }
@@ -360,7 +362,8 @@ const (
 // EstimateMemory returns the approximate memory that one simulation run of spec uses. It is within
 // a factor of two for ordinary scenarios.
 func EstimateMemory(spec *scenario.Spec) unit.Bytes {
-	bytes, connectionBytes := baseMemoryBytes+estimateBatchMemory(spec), 0
+	bytes := baseMemoryBytes + estimateBatchMemory(spec)
+	connectionBytes := 0
 	for i := range spec.Clusters {
 		connectionBytes += memoryBytesPerConnection * len(spec.Clusters[i].Brokers)
 	}
@@ -387,12 +390,14 @@ const unmergedTime = 45 * time.Second
 
 // estimateBatchMemory returns the bytes that the batches of a run occupy, with their ranges and log entries.
 func estimateBatchMemory(spec *scenario.Spec) float64 {
-	t, byProducer := unnumberedTopology(spec), estimateTraffic(spec, recordsPerRange(spec))
+	t := unnumberedTopology(spec)
+	byProducer := estimateTraffic(spec, recordsPerRange(spec))
 	var keptBytes, mergeableBytes, mergeableSlots float64
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		splits, _ := estimateSplitsByPolls(spec, p.Topic, byProducer[i])
-		ranges, batches := max(byProducer[i].ranges+splits, byProducer[i].records*splitsPerRecord(spec, p.Topic)), byProducer[i].batches
+		ranges := max(byProducer[i].ranges+splits, byProducer[i].records*splitsPerRecord(spec, p.Topic))
+		batches := byProducer[i].batches
 		topics := downstreamTopics(spec, p.Topic)
 		if len(topics) > 1 {
 			keptBytes += float64(ranges * float64(len(topics)*memoryBytesPerLineageRecord))
@@ -403,7 +408,8 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 			if t.mustTrackRecords(topic) {
 				keptBytes += bytes
 			} else {
-				mergeableBytes, mergeableSlots = mergeableBytes+bytes, mergeableSlots+ranges+batches
+				mergeableBytes += bytes
+				mergeableSlots = mergeableSlots + ranges + batches
 			}
 		}
 	}

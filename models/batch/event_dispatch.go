@@ -77,9 +77,11 @@ func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 // process has died or restarted in the meantime.
 func (w *world) advanceMessageToNextStage(now sim.Time, id msgID, kind sim.Kind) {
 	m := &w.net.messages[id]
-	node, inc := m.to, m.toIncarnation
+	node := m.to
+	inc := m.toIncarnation
 	if kind == evSendResponse || kind == evClientSend {
-		node, inc = m.from, m.fromIncarnation
+		node = m.from
+		inc = m.fromIncarnation
 	}
 	if p := &w.net.processes[node]; !p.up || p.incarnation != inc {
 		w.dropMessage(now, id)
@@ -121,8 +123,10 @@ func (w *world) dropMessage(now sim.Time, id msgID) {
 // broker that it sent FindCoordinator to.
 func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
-	i, node := w.memberOf(m.from), m.from
-	isFindCoordinator, number := m.requestSubtype == groupFindCoordinator && m.kind == msgGroupRequest, m.requestNumber
+	i := w.memberOf(m.from)
+	node := m.from
+	isFindCoordinator := m.requestSubtype == groupFindCoordinator && m.kind == msgGroupRequest
+	number := m.requestNumber
 	w.servers.freeGroupMessage(id)
 	if isFindCoordinator {
 		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry, node, number)
@@ -149,7 +153,9 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 		w.releaseMessage(id)
 		return
 	}
-	node, peer, inc := m.from, m.to, m.toIncarnation
+	node := m.from
+	peer := m.to
+	inc := m.toIncarnation
 	switch m.kind { //nolint:exhaustive // other messages are responses to a peer that is down
 	case msgProduce:
 		w.net.freeMessage(id)
@@ -159,19 +165,22 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 		w.net.freeMessage(id)
 		w.clients.onConnectFailed(now, node, peer, attempt, producer.ConnectionRefused)
 	case msgReplicaFetch:
-		f, requestNumber := m.fetcher, m.requestNumber
+		f := m.fetcher
+		requestNumber := m.requestNumber
 		w.net.freeMessage(id)
 		if s := &w.net.fetchers[f]; s.requestInFlight && int64(s.requestNumber) == requestNumber {
 			w.servers.failFetcher(now, f, w.topology.clusterOf(node).Config.ReplicaFetchBackoff)
 		}
 	case msgConsumerFetch:
-		i, requestNumber := w.memberOf(node), m.requestNumber
+		i := w.memberOf(node)
+		requestNumber := m.requestNumber
 		w.net.freeMessage(id)
 		if s := &w.cluster.consumers.members[i].fetchStateByBroker[peer]; s.inFlight && s.requestID == requestNumber {
 			w.clients.onConsumerFetchFailed(now, i, peer)
 		}
 	case msgMetadata:
-		number, sharesConnection := m.requestNumber, m.conn >= 0 && int(node) < w.topology.firstMemberNode
+		number := m.requestNumber
+		sharesConnection := m.conn >= 0 && int(node) < w.topology.firstMemberNode
 		w.net.freeMessage(id)
 		if sharesConnection { // The metadata request shared its connection with produce requests, so fail those too.
 			w.clients.onClientConnReset(now, node, peer, inc)
@@ -179,7 +188,8 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 		}
 		w.clients.onMetadataFailed(now, node, number)
 	case msgValidateOffset:
-		i, ticket := w.memberOf(node), m.requestNumber
+		i := w.memberOf(node)
+		ticket := m.requestNumber
 		w.net.freeMessage(id)
 		w.cluster.consumers.members[i].kgo.conns[peer].incarnation = notConnected
 		w.clients.scheduleValidationRetry(now, i, ticket)

@@ -18,7 +18,8 @@ import (
 // explanation's steps must be in time order, lie within the run and lead from the record to the
 // cause.
 func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
-	minSeeds, maxSeeds := effort.ByTestMode(2, 20, 400), effort.ByTestMode(2, 400, 400)
+	minSeeds := effort.ByTestMode(2, 20, 400)
+	maxSeeds := effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
 	all := func() bool {
 		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool { return countExplanations(counts, metric) == 0 })

@@ -41,11 +41,14 @@ type faultProgress struct {
 // slowdownFactor returns the factor of the latest slow_disk or slow_cpu fault that is still active
 // on a broker, or 1 if there is none.
 func (s *faultState) slowdownFactor(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
-	factor, latest := 1.0, time.Duration(-1)
+	factor := 1.0
+	latest := time.Duration(-1)
 	for i := range s.progressByFault {
-		a, f := &s.progressByFault[i], &spec.Faults[i]
+		a := &s.progressByFault[i]
+		f := &spec.Faults[i]
 		if f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.affectedNodes, b) {
-			factor, latest = f.Factor, f.At
+			factor = f.Factor
+			latest = f.At
 		}
 	}
 	return factor
@@ -317,7 +320,8 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 		}
 	}
 	t := &inj.topology.topics[f.Topic]
-	controllers, first := inj.cluster.controllersOfPartition(t.firstPartition), inj.topology.partitions[t.firstPartition].idInCluster
+	controllers := inj.cluster.controllersOfPartition(t.firstPartition)
+	first := inj.topology.partitions[t.firstPartition].idInCluster
 	inj.servers.pendingMetadataChanges = controllers.stateMachine.SetTopicConfig(
 		controller.PartitionRange{First: first, End: first + kafka.PartitionID(t.partitionCount)},
 		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingMetadataChanges[:0])
@@ -327,7 +331,8 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 // wipeDisk destroys all logs of a broker.
 func (inj *injector) wipeDisk(b nodeID) {
 	br := &inj.net.brokers[b]
-	br.diskWiped, br.shutdownFile = true, cleanShutdownFile{}
+	br.diskWiped = true
+	br.shutdownFile = cleanShutdownFile{}
 	inj.cluster.lostDataByBroker[b] = true
 	for _, r := range inj.cluster.replicasByBroker[b] {
 		rep := &inj.cluster.replicas[r]
@@ -341,7 +346,8 @@ func (inj *injector) wipeDisk(b nodeID) {
 		end := rep.log.endOffset
 		rep.log.reset(0)
 		inj.logTruncationEvent(r, end, eventlog.DisksLost)
-		rep.highWatermark, rep.checkpointedHW = 0, 0
+		rep.highWatermark = 0
+		rep.checkpointedHW = 0
 	}
 }
 
@@ -388,7 +394,8 @@ func (inj *injector) onConnectivityChanged(now sim.Time) {
 		active := inj.cluster.controllersOf(b).activeController
 		if active >= 0 && !inj.net.canReach(b, active) && inj.net.processes[b].up {
 			if br := &inj.net.brokers[b]; !br.metadataStalled {
-				br.metadataStalled, br.metadataStalledAt = true, now
+				br.metadataStalled = true
+				br.metadataStalledAt = now
 			}
 			inj.cluster.trackBrokerFailure(now, b)
 		}
@@ -419,7 +426,10 @@ func (inj *injector) addPartitions(now sim.Time, topic, count int) {
 		p := t.firstPartition + kafka.PartitionID(n)
 		inj.cluster.updateAvailability(now, p)
 		v := &inj.cluster.metrics.partitions[p]
-		v.leaderlessTime, v.underReplicatedTime, v.underMinISRTime, v.unavailableTime = 0, 0, 0, 0
+		v.leaderlessTime = 0
+		v.underReplicatedTime = 0
+		v.underMinISRTime = 0
+		v.unavailableTime = 0
 	}
 	inj.createdPartitionCountByTopic[topic] = max(inj.createdPartitionCountByTopic[topic], count)
 	for g := range inj.topology.groups {

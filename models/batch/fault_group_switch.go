@@ -57,9 +57,11 @@ func (c *cluster) mostAdvancedReplica(p kafka.PartitionID) *replica {
 // committed offsets and never moves them backward. Another writes the latest translation to the
 // target cluster on its own schedule (MirrorCheckpointTask.poll, syncGroupOffset; kafka.md C.6).
 func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Duration) []kafka.Offset {
-	g, partitions := &inj.cluster.consumers.groups[group], inj.topology.groups[group].partitions
+	g := &inj.cluster.consumers.groups[group]
+	partitions := inj.topology.groups[group].partitions
 	first := mirror.FirstCheckpoint(inj.seed, inj.topology.spec.Groups[group].Name, interval, now.Sub(0))
-	translated, committed := slices.Repeat([]kafka.Offset{-1}, len(partitions)), slices.Repeat([]kafka.Offset{-1}, len(partitions))
+	translated := slices.Repeat([]kafka.Offset{-1}, len(partitions))
+	committed := slices.Repeat([]kafka.Offset{-1}, len(partitions))
 	if g.offsetsPartition < 0 {
 		return translated
 	}

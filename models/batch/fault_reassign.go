@@ -45,10 +45,12 @@ func (inj *injector) beginReplicaTransfer(now sim.Time, i int32, f *scenario.Fau
 			inj.warnFaultSkipped(i, f, reason)
 			return
 		}
-		m.replacedBroker, m.downtime = nodes[0], f.Move.Away
+		m.replacedBroker = nodes[0]
+		m.downtime = f.Move.Away
 	} else {
 		planned := inj.topology.reassignments[slices.IndexFunc(inj.topology.reassignments, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.FaultIndex == int(i) })]
-		m.oldAssignments, m.newAssignments = planned.ReplicasBefore, planned.ReplicasAfter
+		m.oldAssignments = planned.ReplicasBefore
+		m.newAssignments = planned.ReplicasAfter
 		m.isMovingByPartition = make([]bool, len(m.newAssignments))
 		if limit := f.Move.MovesPerBroker; limit != nil {
 			m.limiter = moves.NewLimiter[kafka.BrokerID](*limit)
@@ -136,7 +138,8 @@ func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earli
 
 // removeMovedPartitions removes the partitions whose reassignment is complete from the pending list.
 func (inj *injector) removeMovedPartitions(m *replicaTransfer) {
-	c, before := &inj.cluster.controlPlane, len(m.pendingPartitions)
+	c := &inj.cluster.controlPlane
+	before := len(m.pendingPartitions)
 	m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
 		latest := m.controllers.stateMachine.Partition(inj.topology.partitions[p].idInCluster)
 		if !m.isMovingByPartition[p] || latest.IsReassigning() || c.committedPartitionStates[p].PartitionEpoch != latest.PartitionEpoch {
@@ -185,7 +188,8 @@ func (inj *injector) submitMoves(now sim.Time, m *replicaTransfer, partitions []
 func (inj *injector) advanceBrokerReplacement(now sim.Time, m *replicaTransfer) {
 	b := m.replacedBroker
 	if !m.started {
-		m.started, m.restartAt = true, sim.Never
+		m.started = true
+		m.restartAt = sim.Never
 		inj.updateReplicationThrottles()
 		if inj.net.processes[b].up {
 			inj.cluster.trackBrokerFailure(now, b)
@@ -242,7 +246,8 @@ func (inj *injector) updateReplicationThrottles() {
 // throttleFlagFor returns throttledLeader or throttledFollower if the reassignment or broker
 // replacement m throttles the replica, and 0 otherwise.
 func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
-	p, id := rep.partition, kafka.BrokerID(rep.broker+1)
+	p := rep.partition
+	id := kafka.BrokerID(rep.broker + 1)
 	switch {
 	case m.replacedBroker == rep.broker:
 		return throttledFollower
@@ -269,7 +274,8 @@ func (inj *injector) stopBrokersWithFullDisks(now sim.Time) {
 		return
 	}
 	for b := range inj.net.brokers {
-		size, used := inj.topology.brokers[b].Hardware.Disk, int64(0)
+		size := inj.topology.brokers[b].Hardware.Disk
+		used := int64(0)
 		if size == 0 || !inj.net.brokers[b].logsLoaded {
 			continue
 		}

@@ -83,7 +83,8 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 	t.Parallel()
 	s := reassignmentScenario(dedicatedHardware, "  - {at: 10 s, kind: add_brokers, count: 1}\n  - {at: 10 s, kind: remove_broker, target: broker 1}\n").newRunner(t)
 	o := s.run(0)
-	w, usesBroker5 := &s.runner.world, false
+	w := &s.runner.world
+	usesBroker5 := false
 	for p := range kafka.PartitionID(4) {
 		replicas, _ := replicaPlacement(w, p)
 		usesBroker5 = usesBroker5 || slices.Contains(replicas, 5)

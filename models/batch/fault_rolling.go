@@ -26,9 +26,11 @@ type rollingRestartState struct {
 func (inj *injector) warnOfUnfinishedRestarts() {
 	for i := range inj.faults.rollingRestarts {
 		f := &inj.topology.spec.Faults[i]
-		a, s := &inj.faults.progressByFault[i], &inj.faults.rollingRestarts[i]
+		a := &inj.faults.progressByFault[i]
+		s := &inj.faults.rollingRestarts[i]
 		if f.Kind == scenario.RollingRestart && a.started && !s.finished {
-			done, noun := s.nextNodeIndex, "broker"
+			done := s.nextNodeIndex
+			noun := "broker"
 			if s.currentNode >= 0 {
 				done -= max(1, len(s.currentPodMembers))
 			}
@@ -94,7 +96,8 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 			inj.servers.restartBroker(now, s.currentNode)
 		}
 	case s.isCurrentNodeDown && inj.net.brokers[s.currentNode].state == brokerRunning:
-		s.currentNode, s.isCurrentNodeDown = -1, false
+		s.currentNode = -1
+		s.isCurrentNodeDown = false
 		return f.Pause
 	}
 	return pollInterval
@@ -104,7 +107,8 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 // ended yet.
 func (inj *injector) isHeldDownByFault(n nodeID) bool {
 	for i := range inj.faults.progressByFault {
-		a, kind := &inj.faults.progressByFault[i], inj.topology.spec.Faults[i].Kind
+		a := &inj.faults.progressByFault[i]
+		kind := inj.topology.spec.Faults[i].Kind
 		if !a.ended && kind != scenario.RollingRestart && kind.Traits().StopsTarget && slices.Contains(a.affectedNodes, n) {
 			return true
 		}
@@ -125,7 +129,8 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 		return pollInterval
 	}
 	g := inj.groupSpecOf(inj.memberOf(s.currentNode))
-	stopped, settled := true, true
+	stopped := true
+	settled := true
 	for _, n := range s.currentPodMembers {
 		m := &inj.cluster.consumers.members[inj.memberOf(n)]
 		stopped = stopped && m.down
@@ -143,7 +148,8 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 		}
 		return f.Duration + g.Startup
 	case s.isCurrentNodeDown && settled:
-		s.currentNode, s.isCurrentNodeDown = -1, false
+		s.currentNode = -1
+		s.isCurrentNodeDown = false
 		return f.Pause
 	}
 	return pollInterval

@@ -10,7 +10,8 @@ import (
 // resolveTarget returns the nodes that a fault's target refers to at this moment, or the reason why
 // there are none.
 func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes []nodeID, reason string) {
-	kind, c := f.Kind, &inj.cluster.controlPlane.controllers[t.Cluster]
+	kind := f.Kind
+	c := &inj.cluster.controlPlane.controllers[t.Cluster]
 	switch t.Kind {
 	case scenario.TargetBroker:
 		nodes = []nodeID{c.brokerNode(t.Node)}
@@ -94,7 +95,8 @@ func (inj *injector) resolveProducerOrRackTarget(f *scenario.Fault, t *scenario.
 		}
 		return nodes
 	}
-	c, activeID := &inj.cluster.controlPlane.controllers[t.Cluster], 0
+	c := &inj.cluster.controlPlane.controllers[t.Cluster]
+	activeID := 0
 	for b := range c.brokerNodes() {
 		if inj.topology.brokers[b].Rack == t.Rack {
 			nodes = append(nodes, b)

@@ -23,7 +23,8 @@ func (inj *injector) crashClientsInZone(now sim.Time, fault int32) {
 		}
 	}
 	for group := range inj.topology.groups {
-		g, deployment := &inj.topology.spec.Groups[group], inj.cluster.consumers.scalerByGroup[group].deployment
+		g := &inj.topology.spec.Groups[group]
+		deployment := inj.cluster.consumers.scalerByGroup[group].deployment
 		for _, pod := range deployment.PodsLostTo(int(fault)) {
 			if g.CanReassignConnectTasks() {
 				deployment.PlacePod(pod, timeSinceScenarioStart(now))
@@ -101,7 +102,8 @@ func (cl *clients) replacementProducer(now sim.Time, i producerID) producerID {
 	if cl.zoneOutageOfProducer(now, i) == nil {
 		return i
 	}
-	info, dead := &cl.topology.producers[i], &cl.cluster.producers[i]
+	info := &cl.topology.producers[i]
+	dead := &cl.cluster.producers[i]
 	first := int(i) - info.instanceIndex
 	instances := cl.cluster.producers[first : first+cl.topology.spec.Producers[info.specIndex].Instances]
 	for range instances {

@@ -76,7 +76,8 @@ func (c *controlPlane) committedOffsetSum() (sum int64) {
 // individual state transitions are asserted where those transitions happen.
 func (w *world) checkInvariants() {
 	state := &w.cluster.metrics.invariantCheckState
-	state.fullCheckAt, state.metadataOffset = w.engine.Now(), w.cluster.controlPlane.committedOffsetSum()
+	state.fullCheckAt = w.engine.Now()
+	state.metadataOffset = w.cluster.controlPlane.committedOffsetSum()
 	state.fullCheckCount++
 	state.changingPartitions = state.changingPartitions[:0]
 	for p := range w.cluster.controlPlane.committedPartitionStates {
@@ -97,7 +98,8 @@ func (w *world) checkChangingPartitions() {
 // isStable reports whether the members of a partition's ISR are serving and have applied its committed state,
 // and its other replicas are down.
 func (w *world) isStable(p kafka.PartitionID) bool {
-	s, base := &w.cluster.controlPlane.committedPartitionStates[p], w.topology.partitions[p].firstReplica
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
+	base := w.topology.partitions[p].firstReplica
 	for i := range w.cluster.replicaAssignments[p] {
 		switch rep, index := &w.cluster.replicas[base+i], kafka.ReplicaIndex(i); {
 		case s.ISR.Has(index):
@@ -157,7 +159,8 @@ func (w *world) checkISRMembership(p kafka.PartitionID) {
 		if c.mayHaveLostCommittedRecords {
 			w.cluster.metrics.partitions[p].lastAckedBatch = noBatch
 		}
-		c.lostReplicaCount, c.mayHaveLostCommittedRecords = 0, false
+		c.lostReplicaCount = 0
+		c.mayHaveLostCommittedRecords = false
 	}
 }
 

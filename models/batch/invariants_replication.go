@@ -33,7 +33,8 @@ func (c *cluster) countReplicaLoss(r replicaID) {
 		lossThreshold = c.controllersOfPartition(p).stateMachine.EffectiveMinISR(c.topology.partitions[p].idInCluster)
 	}
 	if loss.lostReplicaCount >= lossThreshold {
-		loss.mayHaveLostCommittedRecords, loss.mayEverHaveLostCommittedRecords = true, true
+		loss.mayHaveLostCommittedRecords = true
+		loss.mayEverHaveLostCommittedRecords = true
 		c.metrics.partitions[p].lastAckedBatch = noBatch
 	}
 }

@@ -35,7 +35,8 @@ producers: [{name: p, topic: events, rate: 1/s, record_size: 100 B}]
 			t.Parallel()
 			w := runWorldUntil(t, idleScenario, time.Second)
 			w.checkInvariants()
-			follower, brokenAt := &w.cluster.replicas[w.topology.partitions[1].firstReplica+1], w.engine.Now()
+			follower := &w.cluster.replicas[w.topology.partitions[1].firstReplica+1]
+			brokenAt := w.engine.Now()
 			c.change(w, follower)
 			follower.highWatermark++
 			for !w.runFinished && w.dispatchNextEvent() {

@@ -221,7 +221,8 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 	topic := w.topology.partitions[p].topicIndex
 	hasSubscribers := w.topology.topics[topic].subscriberGroupMask != 0
 	isFollowed := w.topology.topics[topic].tracksRecords && w.preparedScenario.routes.byProducer != nil
-	v, isIntact := &w.cluster.metrics.partitions[p], w.cluster.destroyedAt(p) == sim.Never
+	v := &w.cluster.metrics.partitions[p]
+	isIntact := w.cluster.destroyedAt(p) == sim.Never
 	isDelivered := (!hasSubscribers && isIntact || hasSubscribers && v.undeliveredRecords == 0 && !v.hasMovedBatches) && w.trafficRecorder == nil && !isFollowed
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
@@ -249,7 +250,8 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 
 // determineOutcomesInEntry determines the outcomes of the records of one batch in a partition's final log.
 func (w *world) determineOutcomesInEntry(c *outcomeCounts, p kafka.PartitionID, e *logEntry) {
-	b, mask := &w.cluster.batches[e.batch], w.topology.topics[w.topology.partitions[p].topicIndex].subscriberGroupMask
+	b := &w.cluster.batches[e.batch]
+	mask := w.topology.topics[w.topology.partitions[p].topicIndex].subscriberGroupMask
 	offset := e.baseOffset
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		missing := mask &^ w.cluster.records[r].processedByGroupMask

@@ -36,7 +36,8 @@ func (f *extraCopyFinder) countFamily(c *outcomeCounts, original recordID) {
 	}
 	f.find(original)
 	for r, counts := range f.cluster.pathsOf(int(l.links[original].producer)) {
-		f.route, f.report = r, func(_ recordID, n int32, cause duplicateCause) {
+		f.route = r
+		f.report = func(_ recordID, n int32, cause duplicateCause) {
 			counts.Steps[r.stepOf(cause.group, cause.way)].Duplicated += float64(n)
 		}
 		f.find(original)
@@ -67,13 +68,16 @@ func (f *extraCopyFinder) mayHaveExtraCopies(original recordID) bool {
 // retention has deleted it. An uncommitted one counts only if it has had an effect: a group on the route has read it, or
 // for the producer's metric, a forwarding group.
 func (f *extraCopyFinder) appearances(id recordID) int32 {
-	link, batch := &f.cluster.lineage.links[id], f.finalPlaces[id].batch
-	topic, group := int(link.topic), int(link.group)
+	link := &f.cluster.lineage.links[id]
+	batch := f.finalPlaces[id].batch
+	topic := int(link.topic)
+	group := int(link.group)
 	if batch == noBatch || f.topology.isRetryTopic(topic) ||
 		f.route != nil && (!f.route.hasTopic(topic) || group != noGroup && !f.route.hasGroup(group)) {
 		return 0
 	}
-	b, readBy := &f.cluster.batches[batch], f.cluster.records[id].processedByGroupMask
+	b := &f.cluster.batches[batch]
+	readBy := f.cluster.records[id].processedByGroupMask
 	switch {
 	case (b.aborted || f.cluster.isInOpenTransaction(batch)) && readBy&f.topology.readersOf(topic, f.passesOn) == 0:
 		return 0
@@ -93,7 +97,8 @@ func (f *extraCopyFinder) passesOn(scenarioGroup int) bool {
 // find reports the extra copies in a family. The retries of the scenario's producers are counted with their logs.
 func (f *extraCopyFinder) find(original recordID) {
 	l := &f.cluster.lineage
-	f.written, f.entries = f.written[:0], f.entries[:0]
+	f.written = f.written[:0]
+	f.entries = f.entries[:0]
 	for id := range l.family(original) {
 		n := f.appearances(id)
 		if n > 0 {
@@ -126,7 +131,8 @@ func (f *extraCopyFinder) compareOrigins(a, b recordID) int {
 // deduplicate makes one for each time that the source is in its log.
 func (f *extraCopyFinder) reportRepetitions(copies []recordID) {
 	l := &f.cluster.lineage
-	group, extra := int(l.links[copies[0]].group), int32(len(copies)-1)
+	group := int(l.links[copies[0]].group)
+	extra := int32(len(copies) - 1)
 	if group != noGroup && !f.topology.spec.Groups[group].IgnoresUpstreamDuplicates() {
 		extra -= max(0, f.appearances(l.links[copies[0]].source)-1)
 	}

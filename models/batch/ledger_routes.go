@@ -36,7 +36,8 @@ func (f fate) or(other fate) fate {
 
 // settleFamilies counts the outcome and the extra copies of each original that has copies.
 func (w *world) settleFamilies(counts []outcomeCounts) {
-	l, finder := &w.cluster.lineage, extraCopyFinder{world: w}
+	l := &w.cluster.lineage
+	finder := extraCopyFinder{world: w}
 	for i := range l.links {
 		if link := &l.links[i]; link.source == noRecord && link.newestCopy != noRecord {
 			w.settleOnRoutes(&counts[link.producer], int(link.producer), &w.finalPlaces[i])
@@ -51,7 +52,8 @@ func (w *world) settleFamilies(counts []outcomeCounts) {
 func (w *world) countDestroyedOutput(c *outcomeCounts, original recordID) {
 	l := &w.cluster.lineage
 	for id := range l.family(original) {
-		x, group := &w.finalPlaces[id], l.links[id].group
+		x := &w.finalPlaces[id]
+		group := l.links[id].group
 		if x.batch == noBatch || w.cluster.destroyedAt(x.partition) == sim.Never {
 			continue
 		}
@@ -84,8 +86,10 @@ func (w *world) hasSurvivingOutput(original recordID, scenarioGroup int) bool {
 // settleOnRoutes counts a range of originals on each path, and once for their producer: as lost if any route has lost
 // them, and as delivered if they have reached the end of all.
 func (w *world) settleOnRoutes(c *outcomeCounts, producer int, x *finalPlace) {
-	n, worst := w.cluster.records[x.record].count, fateWithoutLoss(eventlog.Delivered)
-	routes, topic := w.preparedScenario.routes.byProducer[producer], w.topology.partitions[x.partition].topicIndex
+	n := w.cluster.records[x.record].count
+	worst := fateWithoutLoss(eventlog.Delivered)
+	routes := w.preparedScenario.routes.byProducer[producer]
+	topic := w.topology.partitions[x.partition].topicIndex
 	if !slices.ContainsFunc(routes, func(r route) bool { return r.hasTopic(topic) }) {
 		panic(fmt.Sprintf("batch: topic %d is on no route of producer %d", topic, producer))
 	}
@@ -131,7 +135,8 @@ func (w *world) fateOfCopy(r *route, x *finalPlace) (f fate) {
 	isEnd := true
 	for _, s := range w.topology.topics[topic].subscribers {
 		if r.hasGroup(w.topology.groups[s.groupIndex].scenarioIndex) {
-			f, isEnd = f.or(w.fateInGroup(r, x, s)), false
+			f = f.or(w.fateInGroup(r, x, s))
+			isEnd = false
 		}
 	}
 	switch {
@@ -145,7 +150,8 @@ func (w *world) fateOfCopy(r *route, x *finalPlace) (f fate) {
 
 // fateInGroup returns the fate of a record from one of its readers onward.
 func (w *world) fateInGroup(r *route, x *finalPlace, s topicSubscriber) fate {
-	l, g := &w.cluster.lineage, &w.topology.groups[s.groupIndex]
+	l := &w.cluster.lineage
+	g := &w.topology.groups[s.groupIndex]
 	bit := uint32(1) << g.processedByBitIndex
 	isProcessed := w.cluster.records[x.record].processedByGroupMask&bit != 0
 	if isProcessed && w.topology.spec.Groups[s.groupIndex].Writer == nil {
@@ -193,7 +199,8 @@ func (w *world) fateOfOutput(r *route, source recordID, scenarioGroup int) (writ
 		case f.outcome == eventlog.InFlight && w.isDestroyedWithOutput(source, scenarioGroup) &&
 			(w.cluster.batches[batch].outcome != batchAcked || w.cluster.isInOpenTransaction(batch)): // The group's producer waits for a cluster that never returns.
 		default:
-			written, isWritten = written.or(f), true
+			written = written.or(f)
+			isWritten = true
 		}
 	}
 	return written, failed, isWritten
@@ -203,7 +210,8 @@ func (w *world) fateOfOutput(r *route, source recordID, scenarioGroup int) (writ
 // unless it has committed a later offset or the record has left the log. A group without exactly-once delivery commits
 // the offset of a copy even if the copy's transaction is aborted.
 func (w *world) fateOfUnwritten(r *route, x *finalPlace, s topicSubscriber, failed fate) fate {
-	spec, bit := &w.topology.spec.Groups[s.groupIndex], uint32(1)<<w.topology.groups[s.groupIndex].processedByBitIndex
+	spec := &w.topology.spec.Groups[s.groupIndex]
+	bit := uint32(1) << w.topology.groups[s.groupIndex].processedByBitIndex
 	isAborted := failed.isLoss() && w.cluster.batches[w.finalPlaces[failed.record].batch].aborted && spec.Delivery != scenario.ExactlyOnce
 	index := int(s.firstPartitionIndexInGroup) + w.topology.partitions[x.partition].numberInTopic
 	switch v := w.verdictOf(x, bit, bit); {
@@ -220,7 +228,8 @@ func (w *world) fateOfUnwritten(r *route, x *finalPlace, s topicSubscriber, fail
 
 // fateFrom adds the responsible step to the verdict on a record in its own topic.
 func (w *world) fateFrom(r *route, x *finalPlace, v verdict) fate {
-	f, b := fate{verdict: v, record: x.record}, &w.cluster.batches[x.batch]
+	f := fate{verdict: v, record: x.record}
+	b := &w.cluster.batches[x.batch]
 	topic := w.topology.partitions[x.partition].topicIndex
 	switch {
 	case !v.isLoss():

@@ -7,7 +7,9 @@ import (
 // countSupersededRecord marks a record that compaction has removed as delivered to a group, unless the
 // group has processed it before.
 func (c *cluster) countSupersededRecord(group int, partition groupPartitionID, batch batchID, id recordID) {
-	g, r, b := &c.topology.groups[group], &c.records[id], &c.batches[batch]
+	g := &c.topology.groups[group]
+	r := &c.records[id]
+	b := &c.batches[batch]
 	bit := uint32(1) << g.processedByBitIndex
 	if r.processedByGroupMask&bit != 0 || b.aborted {
 		return
@@ -59,7 +61,8 @@ func (w *world) countRemovedRecords(e *logEntry, isExpired bool) {
 
 // nextOffsetToFetch is like nextOffsetToProcess, but skips the records in the owner's buffer.
 func (w *world) nextOffsetToFetch(g int, partition groupPartitionID) kafka.Offset {
-	next, gs := w.nextOffsetToProcess(g, partition), &w.cluster.consumers.groups[g]
+	next := w.nextOffsetToProcess(g, partition)
+	gs := &w.cluster.consumers.groups[g]
 	if gs.sharePartitions == nil && gs.ownerByPartition[partition] >= 0 {
 		if m := &w.cluster.consumers.members[gs.ownerByPartition[partition]]; m.ownedIndexByPartition[partition] >= 0 {
 			return max(next, m.ownedPartitions[m.ownedIndexByPartition[partition]].fetchOffset)

@@ -21,7 +21,8 @@ func TestLossCountIgnoresZombieLeadersLongerLog(t *testing.T) {
 	for i := range 5 {
 		o := s.run(i)
 		w := &s.runner.world
-		zombie, successor := &replicaAt(w, 0, 1).log, &replicaAt(w, 0, 2).log
+		zombie := &replicaAt(w, 0, 1).log
+		successor := &replicaAt(w, 0, 2).log
 		if zombie.endOffset <= successor.endOffset || zombie.lastBatchEpoch() >= successor.lastBatchEpoch() {
 			t.Fatalf("the former leader's log ends at %d in epoch %d, its successor's at %d in epoch %d",
 				zombie.endOffset, zombie.lastBatchEpoch(), successor.endOffset, successor.lastBatchEpoch())

@@ -65,17 +65,24 @@ func newLineage(routes *routeTable) lineage {
 // source than its record and batch. cause is the zero value unless the writer has written the same record before. The
 // topics of both records must track single records.
 func (c *cluster) addCopy(writer producerID, source *polledRecord, cause duplicateCause) {
-	l, id := &c.lineage, recordID(len(c.records))
+	l := &c.lineage
+	id := recordID(len(c.records))
 	for len(l.links) <= int(id) {
 		l.links = append(l.links, unlinkedRecord())
 	}
-	from, link := &l.links[source.record], &l.links[id]
+	from := &l.links[source.record]
+	link := &l.links[id]
 	if from.source == noRecord {
 		first := c.batches[source.batch].producer
-		from.topic, from.producer = int32(c.producers[first].topicIndex), int32(c.topology.producers[first].specIndex)
+		from.topic = int32(c.producers[first].topicIndex)
+		from.producer = int32(c.topology.producers[first].specIndex)
 	}
-	link.source, link.sourceOffset, link.olderCopy, from.newestCopy = source.record, int32(source.offset), from.newestCopy, id
-	link.topic, link.producer = int32(c.producers[writer].topicIndex), from.producer
+	link.source = source.record
+	link.sourceOffset = int32(source.offset)
+	link.olderCopy = from.newestCopy
+	from.newestCopy = id
+	link.topic = int32(c.producers[writer].topicIndex)
+	link.producer = from.producer
 	if member := c.topology.producers[writer].member; member >= 0 {
 		link.group = int32(c.topology.groups[c.topology.members[member].groupIndex].scenarioIndex)
 	}

@@ -49,7 +49,8 @@ func (c *cluster) causeOfProcessing(now sim.Time, group int, p *polledRecord) du
 		return duplicateCause{}
 	}
 	return c.causeOfOtherCopy(now, g.scenarioIndex, p.record, func(id recordID) bool {
-		topic, processedBy := int(c.lineage.links[id].topic), c.records[id].processedByGroupMask
+		topic := int(c.lineage.links[id].topic)
+		processedBy := c.records[id].processedByGroupMask
 		return processedBy != 0 && !c.topology.isRetryTopic(topic) &&
 			processedBy&c.topology.readersOf(topic, func(reader int) bool { return reader == g.scenarioIndex }) != 0
 	})
@@ -58,7 +59,8 @@ func (c *cluster) causeOfProcessing(now sim.Time, group int, p *polledRecord) du
 // causeOfForwarding returns how a group comes to forward a record that it has forwarded before, in any copy. A crash
 // can leave a record processed but not forwarded, and an aborted transaction the opposite.
 func (c *cluster) causeOfForwarding(now sim.Time, group int, p *polledRecord) duplicateCause {
-	l, own := &c.lineage, c.topology.groups[group].scenarioIndex
+	l := &c.lineage
+	own := c.topology.groups[group].scenarioIndex
 	if !l.hasFamily(p.record) {
 		return duplicateCause{}
 	}
@@ -126,7 +128,8 @@ func (p *topology) dropsDuplicate(group int, cause duplicateCause) bool {
 
 // countDuplicates counts records that a group has processed before, and reports whether the group dropped them.
 func (c *cluster) countDuplicates(group int, p *polledRecord, cause duplicateCause) (isDropped bool) {
-	g, n := &c.topology.groups[group], float64(p.count)
+	g := &c.topology.groups[group]
+	n := float64(p.count)
 	isDropped = p.isDropped || c.topology.dropsDuplicate(group, cause)
 	if !isDropped {
 		counts := &c.metrics.consumptionBySubscription[g.partitions[p.groupPartitionIndex].subscriptionIndex]

@@ -253,9 +253,13 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 	for seed := range uint64(effort.ByTestMode(3, 30, 300)) {
 		s := randomPipeline(seed)
 		r := runPipeline(t, s)
-		path, created, deduplicated, lostByProducer := &r.counts[0], 0.0, 0.0, 0.0
+		path := &r.counts[0]
+		created := 0.0
+		deduplicated := 0.0
+		lostByProducer := 0.0
 		for _, step := range path.Steps {
-			created, deduplicated = created+step.Duplicated, deduplicated+step.Deduplicated
+			created += step.Duplicated
+			deduplicated += step.Deduplicated
 		}
 		if strings.Count(s.consumersYAML, "topics: [a]") > 1 { // The producer's copies take both routes of a diamond.
 			created += path.Steps[0].Duplicated
@@ -275,7 +279,9 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		if !canLoseCopy && path.Lost() != path.Steps[0].Lost {
 			t.Errorf("seed %d: a pipeline with at-least-once delivery lost records: %+v\n%s", seed, *path, s.yaml())
 		}
-		lost, dropped, duplicated = lost+path.Lost(), dropped+deduplicated, duplicated+path.Duplicated
+		lost += path.Lost()
+		dropped += deduplicated
+		duplicated += path.Duplicated
 	}
 	if !testing.Short() && !(lost > 0 && dropped > 0 && duplicated > 0) {
 		t.Errorf("the pipelines lost %g, dropped %g and duplicated %g records, but all three must occur", lost, dropped, duplicated)

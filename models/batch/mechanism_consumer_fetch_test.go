@@ -48,7 +48,8 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		duration: "30 s", producersYAML: kgoProducerYAML, consumersYAML: kgoConsumerYAML,
 		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	clean, all := 0, runCountForRareEvents(20)
+	clean := 0
+	all := runCountForRareEvents(20)
 	for n := range all {
 		var requested []time.Duration
 		again := false
@@ -98,7 +99,8 @@ func leaderMoveScenario(duration, faults string) testScenario {
 func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 	s := leaderMoveScenario("10 s", "  - {at: 5 s, kind: broker_stop, target: broker 1}\n").newRunner(t)
 	for n := range runCountForTestMode(12) {
-		rejections, paused := 0, false
+		rejections := 0
+		paused := false
 		o := s.runWithHook(n, func(w *world, _ *sim.Event) {
 			before := paused
 			paused = false
@@ -189,7 +191,8 @@ func TestFetchTimeoutDependsOnClient(t *testing.T) {
 			duration: "40 s", producersYAML: kgoProducerYAML, faultsYAML: "  - {at: 5 s, kind: broker_pause, target: broker 1}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
 		}.newRunner(t)
-		waited, wasInFlight := time.Duration(0), false
+		waited := time.Duration(0)
+		wasInFlight := false
 		s.runWithHooks(0, func(w *world, _ *sim.Event) {
 			wasInFlight = w.cluster.consumers.members[0].fetchStateByBroker[0].inFlight
 		}, func(w *world, e *sim.Event) {
@@ -289,7 +292,8 @@ func TestNoFetchFromBrokerWithBufferedData(t *testing.T) {
 		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: java, processing: {time: 2 ms}, config: {max.poll.records: 1}}\n",
 		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
 	}
-	waited, isFetching := 0, false
+	waited := 0
+	isFetching := false
 	a.newRunner(t).runWithHook(0, func(w *world, _ *sim.Event) {
 		m := &w.cluster.consumers.members[0]
 		if began := m.fetchStateByBroker[0].inFlight && !isFetching; began && len(m.ownedPartitions) == 2 {

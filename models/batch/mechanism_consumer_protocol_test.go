@@ -101,7 +101,8 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			faultsYAML:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
-			hadLeader, hasLeaderAtEnd := false, false
+			hadLeader := false
+			hasLeaderAtEnd := false
 			o := s.runWithHook(i, func(w *world, _ *sim.Event) {
 				hasLeaderAtEnd = w.cluster.consumers.groups[0].stateMachine.Leader() != groups.NoMember()
 				hadLeader = hadLeader || hasLeaderAtEnd

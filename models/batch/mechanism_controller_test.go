@@ -158,7 +158,8 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 			"  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}\n",
 	}.newRunner(t)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
-		lead, state := replicaAt(w, 0, 1), &w.cluster.controlPlane.committedPartitionStates[0]
+		lead := replicaAt(w, 0, 1)
+		state := &w.cluster.controlPlane.committedPartitionStates[0]
 		switch {
 		case e.At > simTime(15*time.Second) && e.At < simTime(40*time.Second):
 			if state.ISR.Len() != 1 || state.ELR.Len() != 1 || lead.leaderState.MinISR != 2 {
@@ -186,7 +187,8 @@ func TestPausedLeaderDoesNotApplyConfigChange(t *testing.T) {
 	}.newRunner(t)
 	const committed, applied = 100 * time.Millisecond, 500 * time.Millisecond // generous upper bounds on the time to commit, and to apply, a metadata record
 	s.runWithHook(0, func(w *world, e *sim.Event) {
-		paused, lead := replicaAt(w, 0, 1), replicaAt(w, 0, 2)
+		paused := replicaAt(w, 0, 1)
+		lead := replicaAt(w, 0, 2)
 		switch {
 		case e.At < simTime(30*time.Second+committed+applied):
 		case w.cluster.controlPlane.minISRByTopic[0] != 1 || lead.role != roleLeader || lead.leaderState.MinISR != 1:
@@ -247,7 +249,8 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 		}.newRunner(t)
 		n := runCountForTestMode(300)
 		slack := 4 * math.Sqrt(2.0/9/float64(n)) // Allow four standard errors of a fraction whose expected value is 1/3.
-		first, without := map[int32]int{}, 0
+		first := map[int32]int{}
+		without := 0
 		for i := range n {
 			first[int32(s.initialController(i))]++
 			s.runWithHook(i, func(w *world, e *sim.Event) {

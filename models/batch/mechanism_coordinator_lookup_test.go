@@ -28,7 +28,8 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 	n := runCountForTestMode(30)
 	for _, client := range []string{"franz-go", "java"} {
 		s := twoDeadBrokersScenario(client).newRunner(t)
-		coordinatorDeaths, lostAssignments := 0, 0
+		coordinatorDeaths := 0
+		lostAssignments := 0
 		for i := range n {
 			died := false
 			var lostAt, regainedAt sim.Time // when the consumer lost its partition, and when it regained it
@@ -107,7 +108,8 @@ func TestKgoCoordinatorLookupWithLiveAndDeadBrokers(t *testing.T) {
 				m.kgo.conns[b].incarnation = notConnected
 			}
 			if c.hasDeadConn {
-				m.kgo.conns[1].incarnation, m.kgo.conns[1].lastUsedAt = w.net.processes[1].incarnation, e.At
+				m.kgo.conns[1].incarnation = w.net.processes[1].incarnation
+				m.kgo.conns[1].lastUsedAt = e.At
 			}
 			found, stale, gaveUp := w.clients.lookUpCoordinator(e.At, 0)
 			if stale != c.stale || gaveUp != c.gaveUp || (found >= 0) == (c.gaveUp || c.hasDeadConn) {

@@ -51,7 +51,8 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 		}.newRunner(t)
 		first := 0 // number of runs in which the expected kind of message announced the new leader
 		for n := range 6 {
-			fenced, learnedLeader := 0, false
+			fenced := 0
+			learnedLeader := false
 			var kind messageKind // kind of the message that the current event delivers
 			s.runWithHooks(n, func(w *world, e *sim.Event) {
 				kind = 0

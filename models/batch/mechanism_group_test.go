@@ -74,7 +74,8 @@ func TestOffsetCommitExtendsSession(t *testing.T) {
 		consumersYAML: consumerGroupYAML("2", "cooperative", "franz-go", "session.timeout.ms: 10000, heartbeat.interval.ms: 3000, auto.commit.interval.ms: 1000"),
 		faultsYAML:    "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 	}.newRunner(t)
-	commits, n := 0, effort.ByTestMode(5, 10, 10)
+	commits := 0
+	n := effort.ByTestMode(5, 10, 10)
 	for i := range n {
 		var last, expired sim.Time
 		byCommit := false
@@ -84,7 +85,8 @@ func TestOffsetCommitExtendsSession(t *testing.T) {
 			}
 			m := &w.net.messages[e.Arg]
 			if (m.kind == msgGroupRequest || m.kind == msgOffsetCommit) && w.memberOf(m.from) == 0 {
-				last, byCommit = e.At, m.kind == msgOffsetCommit
+				last = e.At
+				byCommit = m.kind == msgOffsetCommit
 			}
 		}, func(w *world, e *sim.Event) {
 			if expired == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
@@ -154,16 +156,21 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			"config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}\n",
 		faultsYAML: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
 	}.newRunner(t)
-	n, twice := runCountForTestMode(10), 0
+	n := runCountForTestMode(10)
+	twice := 0
 	for i := range n {
-		first, both := nodeID(-1), false // the first coordinator to issue generation 2, and whether both members held it
+		// the first coordinator to issue generation 2, and whether both members held it
+		first := nodeID(-1)
+		both := false
 		var given sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			g := &w.cluster.consumers.groups[0]
-			one, two := &w.cluster.consumers.members[0], &w.cluster.consumers.members[1]
+			one := &w.cluster.consumers.members[0]
+			two := &w.cluster.consumers.members[1]
 			switch state := g.stateMachine.State(); {
 			case first < 0 && state == groups.GroupCompletingRebalance && g.stateMachine.Generation() == 2:
-				first, given = g.coordinator, e.At
+				first = g.coordinator
+				given = e.At
 			case first >= 0 && g.coordinator == first && !w.net.processes[first].paused && e.At > given.Add(100*time.Millisecond):
 				w.injector.injectFault(e.At, &scenario.Fault{Kind: scenario.BrokerPause}, first)
 			case state == groups.GroupStable && two.down && first >= 0 && g.coordinator != first:
@@ -200,7 +207,8 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 50/s}, {at: 5 s, rate: 400/s}, {at: 25 s, rate: 50/s}]}, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 5 ms, distribution: fixed}, client: franz-go, config: {max.poll.records: 10}}\n",
 	}.newRunner(t)
-	peak, drained := int64(0), time.Duration(0)
+	peak := int64(0)
+	drained := time.Duration(0)
 	o := s.runWithHook(0, func(w *world, e *sim.Event) {
 		if e.Kind != evSampleMetrics {
 			return
@@ -234,16 +242,20 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
 		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
-	n, isolatedRuns := runCountForTestMode(40), 0
+	n := runCountForTestMode(40)
+	isolatedRuns := 0
 	for i := range n {
-		first, last, gap := int32(-1), simTime(0), time.Duration(0)
+		first := int32(-1)
+		last := simTime(0)
+		gap := time.Duration(0)
 		o := s.runWithHooks(i, func(w *world, e *sim.Event) {
 			if e.At < simTime(3*time.Second) {
 				first = int32(w.cluster.consumers.groups[0].coordinator)
 			}
 			m := arrivingMessage(w, e, msgOffsetCommitReply)
 			if m != nil && groups.GroupError(m.errorCode) == groups.NoGroupError {
-				gap, last = max(gap, e.At.Sub(last)), e.At
+				gap = max(gap, e.At.Sub(last))
+				last = e.At
 			}
 		}, func(*world, *sim.Event) {})
 		if o.metricValue("rebalances") != 0 {

@@ -27,7 +27,9 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 		consumersYAML: consumerGroupYAML("3", "cooperative", "franz-go", "auto.commit.interval.ms: 5000"),
 		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	late, prompt, rejected := 0, 0, 0
+	late := 0
+	prompt := 0
+	rejected := 0
 	for i := range 60 {
 		requestedAt := map[int32]sim.Time{}
 		s.runWithHooks(i, func(w *world, e *sim.Event) {

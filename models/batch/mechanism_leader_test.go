@@ -146,17 +146,20 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, config: {acks: '1', linger.ms: 0}}\n",
 		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	again, atOnce := 0, 0
+	again := 0
+	atOnce := 0
 	for i := range 60 {
 		var truncated, fetches sim.Time
-		asleep, slept := false, false
+		asleep := false
+		slept := false
 		end := kafka.Offset(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			r := replicaAt(w, 0, 3)
 			switch {
 			case e.At < simTime(2*time.Second) || r.role != roleFollower || r.leaderEpoch == 0:
 			case r.log.endOffset < end && truncated == 0:
-				truncated, slept = e.At, asleep
+				truncated = e.At
+				slept = asleep
 			case truncated > 0 && fetches == 0 && !r.isBackingOff() && !r.inNextFetch:
 				fetches = e.At // The follower has now sent its first fetch for the partition since the truncation.
 			}
@@ -280,7 +283,8 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 			}
 		})
 		w := &s.runner.world
-		old, now := &replicaAt(w, 0, 1).log, &replicaAt(w, 0, 2).log
+		old := &replicaAt(w, 0, 1).log
+		now := &replicaAt(w, 0, 2).log
 		if end := min(old.endOffset, now.endOffset); end < elected+1000 {
 			t.Fatalf("the logs end at %d and %d; the new leader began at %d", old.endOffset, now.endOffset, elected)
 		}

@@ -188,7 +188,8 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 			faultsYAML:    "  - {at: 3 s, kind: rack_loss, target: rack " + c.rack + ", duration: 22 s}\n",
 		}.newRunner(t)
 		lost := int(c.rack[0] - '1') // index of both the lost broker and the partition that it leads
-		elected, downControllers := false, 0
+		elected := false
+		downControllers := 0
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			if e.At > simTime(24*time.Second) {
 				return

@@ -169,7 +169,8 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 					return
 				}
 				if leader.highWatermark != hw || leader.highWatermark == leader.log.endOffset {
-					hw, moved = leader.highWatermark, e.At
+					hw = leader.highWatermark
+					moved = e.At
 				}
 				longest = max(longest, e.At.Sub(moved))
 			})
@@ -192,7 +193,8 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
 		faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
 	}.newRunner(t)
-	early, late := false, false
+	early := false
+	late := false
 	for i := range 60 {
 		shrunk := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {

@@ -16,11 +16,13 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 		duration:      "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
-	got, all := o.metricValue("records.delivered"), o.metricValue("records.generated")
+	got := o.metricValue("records.delivered")
+	all := o.metricValue("records.generated")
 	if got != all || all < 9000 {
 		t.Errorf("%v of %v records were delivered", got, all)
 	}
-	split, largest := 0, int32(0)
+	split := 0
+	largest := int32(0)
 	w := &s.runner.world
 	for i := range w.cluster.batches {
 		switch b := &w.cluster.batches[i]; {

@@ -66,7 +66,9 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 				{30 * time.Second, 35 * time.Second, math.Inf(1)},
 				{35 * time.Second, 40 * time.Second, 1},
 			} {
-				from, to, n := phase.from+500*time.Millisecond, phase.to, 0
+				from := phase.from + 500*time.Millisecond
+				to := phase.to
+				n := 0
 				for _, a := range at {
 					if a >= from && a < to {
 						n++
@@ -95,7 +97,8 @@ func TestThreadsFinishRangesLikeSingleRecords(t *testing.T) {
   - {at: 2500 ms, kind: consumer_crash, target: member 1 of g}
 `,
 	}.newRunner(t)
-	ranges, rangeCount := r.recordCompletionTimes(), len(r.runner.world.cluster.records)
+	ranges := r.recordCompletionTimes()
+	rangeCount := len(r.runner.world.cluster.records)
 	r.runner.model.prepared.recordsPerRange[0] = 1
 	singles := r.recordCompletionTimes()
 	if len(singles) < 2000 || !slices.Equal(ranges, singles) {

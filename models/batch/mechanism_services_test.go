@@ -21,7 +21,8 @@ func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 				"requests: [{name: phones, to: api, rate: 200/s}]\n",
 			faultsYAML: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n", duration: "12 s",
 		}.newRunner(t).run(0)
-		answered, acked := o.metricValue("requests.answered"), o.metricValue("records.acked")
+		answered := o.metricValue("requests.answered")
+		acked := o.metricValue("records.acked")
 		if acked < 1000 || (answered <= acked) != keeps {
 			t.Errorf("%s: %.0f requests are answered, and %.0f records acknowledged", answers, answered, acked)
 		}

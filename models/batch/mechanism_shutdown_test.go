@@ -102,7 +102,8 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 `,
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
-		ended, began := sim.Time(0), sim.Time(0)
+		ended := sim.Time(0)
+		began := sim.Time(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
 			switch {
@@ -286,14 +287,16 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 			producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 3, startup: 2 s, protocol: cooperative, processing: {time: 0.5 ms}}\n",
 		}.newRunner(t)
-		maxDown, ends := 0, [3]int{}
+		maxDown := 0
+		ends := [3]int{}
 		var last sim.Time
 		var was [3]bool
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
 			down := 0
 			for i := range w.cluster.consumers.members {
 				if now := w.cluster.consumers.members[i].down; now != was[i] && e.At > simTime(5*time.Second) {
-					was[i], last = now, e.At
+					was[i] = now
+					last = e.At
 					if now {
 						ends[i]++
 					}

@@ -28,7 +28,8 @@ func longestConsumerStalls(t *testing.T, a testScenario) (longest [2]time.Durati
 				if at[g] > 0 {
 					longest[g] = max(longest[g], scenarioTime(e.At)-last[g])
 				}
-				at[g], last[g] = n, scenarioTime(e.At)
+				at[g] = n
+				last[g] = scenarioTime(e.At)
 			}
 		}
 	})

@@ -47,14 +47,16 @@ type batchUse struct {
 // mergeIfDue merges old batches and frees those whose outcome is final, once enough have accumulated. The meters
 // examine every batch after the run, so nothing is merged while one is attached.
 func (w *world) mergeIfDue(now sim.Time) {
-	c, m := &w.cluster, &w.cluster.merging
+	c := &w.cluster
+	m := &w.cluster.merging
 	if c.usedSlotCount() < max(m.nextPassAt, w.preparedScenario.mergePolicy.minSlots) ||
 		w.partitionMeter != nil || w.throughputMeter != nil || w.inFlightMeter != nil {
 		return
 	}
 	if m.mergedEnds == nil {
 		partitions := len(w.topology.partitions)
-		m.mergedEnds, m.arrivals = make([]kafka.Offset, partitions), make([][arrivalBins + 1]int64, partitions)
+		m.mergedEnds = make([]kafka.Offset, partitions)
+		m.arrivals = make([][arrivalBins + 1]int64, partitions)
 		m.settledOutcomes = make([]outcomeCounts, len(w.topology.spec.Producers))
 	}
 	m.uses = append(m.uses[:0], make([]batchUse, len(c.batches))...)
@@ -131,19 +133,24 @@ func (m *mergeState) pinBatchesOfMember(member *memberState) {
 // at which its log or a tier starts, a high watermark may come to rest, or a group resumes. None of these offsets can
 // then be in a merged batch. It also pins the batches that their producer has since moved to another partition.
 func (c *cluster) markLog(rep *replica) {
-	log, m := &rep.log, &c.merging
-	durable, hasMovedBatches := c.durableEntryCount(rep), c.metrics.partitions[rep.partition].hasMovedBatches
+	log := &rep.log
+	m := &c.merging
+	durable := c.durableEntryCount(rep)
+	hasMovedBatches := c.metrics.partitions[rep.partition].hasMovedBatches
 	for i := range log.entries {
 		id := log.entries[i].batch
-		use, hasMoved := &m.uses[id], hasMovedBatches && c.batches[id].partition != rep.partition
-		use.holders, use.isPinned = use.holders|1<<rep.indexInAssignment, use.isPinned || i >= durable || hasMoved
+		use := &m.uses[id]
+		hasMoved := hasMovedBatches && c.batches[id].partition != rep.partition
+		use.holders = use.holders | 1<<rep.indexInAssignment
+		use.isPinned = use.isPinned || i >= durable || hasMoved
 	}
 	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart, log.tiers.rolledAt)
 	for i := range rep.leaderState.Followers {
 		m.pinAt(log, rep.leaderState.Followers[i].LogEnd)
 	}
 	for _, s := range c.topology.topics[rep.topicIndex].subscribers {
-		g, k := &c.consumers.groups[s.groupIndex], int(s.firstPartitionIndexInGroup)+c.topology.partitions[rep.partition].numberInTopic
+		g := &c.consumers.groups[s.groupIndex]
+		k := int(s.firstPartitionIndexInGroup) + c.topology.partitions[rep.partition].numberInTopic
 		m.pinAt(log, g.processedOffsets[k], g.committedOffsets[k])
 	}
 }

@@ -62,7 +62,8 @@ func (c *cluster) mergeLog(now sim.Time, rep *replica) {
 	if len(old) == 0 || c.merging.uses[old[len(old)-1].batch].holders&(1<<rep.indexInAssignment-1) != 0 {
 		return // An earlier replica of the partition has the same old entries.
 	}
-	canMerge, hasMerged := c.findMergeable(rep, old), false
+	canMerge := c.findMergeable(rep, old)
+	hasMerged := false
 	for from := 0; from < len(canMerge); {
 		to := from + 1
 		if canMerge[from] && c.windowStart(&rep.log, from) == from { // An earlier window is merged as a whole or not at all.
@@ -102,7 +103,8 @@ func (c *cluster) findMergeable(rep *replica, entries []logEntry) []bool {
 	m.writers = append(m.writers[:0], make([]writerHistory, c.topology.topics[c.topology.partitions[rep.partition].topicIndex].producerCount)...)
 	section := 0
 	for i := range entries {
-		e, b := &entries[i], &c.batches[entries[i].batch]
+		e := &entries[i]
+		b := &c.batches[entries[i].batch]
 		if i == 0 || e.leaderEpoch != entries[i-1].leaderEpoch || m.uses[e.batch].holders != m.uses[entries[i-1].batch].holders {
 			section++
 		}
@@ -117,7 +119,8 @@ func (c *cluster) findMergeable(rep *replica, entries []logEntry) []bool {
 // oldEntryCount returns the number of leading entries of a replica that are old enough to be merged, and that the loss
 // of a machine cannot remove from any log.
 func (c *cluster) oldEntryCount(now sim.Time, rep *replica) int {
-	entries, replicas := rep.log.entries, c.replicasOf(rep.partition)
+	entries := rep.log.entries
+	replicas := c.replicasOf(rep.partition)
 	n := sort.Search(len(entries), func(i int) bool {
 		return now.Sub(c.batches[entries[i].batch].lastAppendAt) < c.preparedScenario.mergePolicy.minAge
 	})
@@ -141,11 +144,16 @@ func (m *mergeState) noteWriter(h *writerHistory, section int, b *batchState, nu
 		m.canMerge[h.latest] = h.canMergeLatest
 	}
 	if number < h.newestNumber {
-		m.canMerge[h.newest], canMerge = false, false
+		m.canMerge[h.newest] = false
+		canMerge = false
 	} else {
-		h.newest, h.newestNumber = i, number
+		h.newest = i
+		h.newestNumber = number
 	}
-	h.section, h.latest, h.canMergeLatest, h.kafkaProducerID = section, i, canMerge, b.kafkaProducerID
+	h.section = section
+	h.latest = i
+	h.canMergeLatest = canMerge
+	h.kafkaProducerID = b.kafkaProducerID
 }
 
 // isSettled reports whether a batch in a log was written without any incident, and the same groups have processed all
@@ -186,10 +194,12 @@ func (c *cluster) classOf(e *logEntry) (mergeClass, sim.Time) {
 // windowEnd returns the end of the longest sequence of entries from the given one that may be merged.
 func (c *cluster) windowEnd(now sim.Time, entries []logEntry, from int) int {
 	class, oldest := c.classOf(&entries[from])
-	bytes, to := c.entryBytes(&entries[from]), from+1
+	bytes := c.entryBytes(&entries[from])
+	to := from + 1
 	for ; to < len(entries) && c.merging.canMerge[to]; to++ {
 		next, createdAt := c.classOf(&entries[to])
-		oldest, bytes = min(oldest, createdAt), bytes+c.entryBytes(&entries[to])
+		oldest = min(oldest, createdAt)
+		bytes += c.entryBytes(&entries[to])
 		newest := c.batches[entries[to].batch].lastAppendAt
 		records := int64(entries[to].baseOffset-entries[from].baseOffset) + int64(c.batches[entries[to].batch].recordCount)
 		if next != class || max(bytes, records) > maxWindowSize || newest-oldest > (now-newest)/sim.Time(c.preparedScenario.mergePolicy.windowsPerAge) {
@@ -214,7 +224,8 @@ func (c *cluster) authorOf(b *batchState) int {
 // mergeWindow merges the entries [from, to) of a replica into one batch for each author, because records are counted
 // by producer. It reports whether that has left any entries unused; their batch is noBatch.
 func (c *cluster) mergeWindow(rep *replica, from, to int) bool {
-	m, first := &c.merging, rep.log.entries[from]
+	m := &c.merging
+	first := rep.log.entries[from]
 	m.survivors = m.survivors[:0]
 	for _, e := range rep.log.entries[from:to] {
 		author := c.authorOf(&c.batches[e.batch])
@@ -248,12 +259,14 @@ func (c *cluster) mergeWindow(rep *replica, from, to int) bool {
 
 // rewriteWindow replaces the entries of a window by those of its survivors. The unused entries keep the offsets sorted.
 func (c *cluster) rewriteWindow(window []logEntry) {
-	e, survivors := window[0], c.merging.survivors
+	e := window[0]
+	survivors := c.merging.survivors
 	diskBytes := window[len(window)-1].diskBytePosition - e.diskBytePosition
 	for i := range window {
 		window[i], window[i].batch = window[max(0, i-1)], noBatch
 		if i < len(survivors) {
-			e.batch, e.diskBytePosition = survivors[i], e.diskBytePosition+diskBytes/int64(len(survivors))
+			e.batch = survivors[i]
+			e.diskBytePosition += diskBytes / int64(len(survivors))
 			window[i] = e
 			c.logEntryWritten(&window[i])
 			e.baseOffset += kafka.Offset(c.batches[e.batch].recordCount)
@@ -265,9 +278,13 @@ func (c *cluster) rewriteWindow(window []logEntry) {
 func (c *cluster) absorb(into, id batchID) {
 	c.makeAnonymous(into)
 	c.makeAnonymous(id)
-	all, b := &c.batches[into], &c.batches[id]
-	all.recordCount, all.bytes, all.mergedCount = all.recordCount+b.recordCount, all.bytes+b.bytes, all.mergedCount+b.mergedCount
-	all.maxTimestamp, all.lastAppendAt = max(all.maxTimestamp, b.maxTimestamp), max(all.lastAppendAt, b.lastAppendAt)
+	all := &c.batches[into]
+	b := &c.batches[id]
+	all.recordCount += b.recordCount
+	all.bytes += b.bytes
+	all.mergedCount += b.mergedCount
+	all.maxTimestamp = max(all.maxTimestamp, b.maxTimestamp)
+	all.lastAppendAt = max(all.lastAppendAt, b.lastAppendAt)
 	if b.firstRecord >= 0 {
 		c.joinRanges(all.firstRecord, b.firstRecord)
 	} else if b.offsetCommitIndex >= 0 {
@@ -284,7 +301,8 @@ func (c *cluster) makeAnonymous(id batchID) {
 	if b.mergedCount == 0 {
 		c.countArrivals(c.merging.arrivals, b)
 		c.logFinalBatchState(id)
-		b.mergedCount, b.kafkaProducerID = 1, -1
+		b.mergedCount = 1
+		b.kafkaProducerID = -1
 	}
 	if b.firstRecord < 0 {
 		return
@@ -300,7 +318,8 @@ func (c *cluster) makeAnonymous(id batchID) {
 // joinRanges adds the records of a range to another one.
 func (c *cluster) joinRanges(into, id recordID) {
 	c.logRangesJoined(into, id)
-	all, r := &c.records[into], &c.records[id]
+	all := &c.records[into]
+	r := &c.records[id]
 	all.evenTimes = evenTimes{min(all.first, r.first), max(all.last, r.last), all.count + r.count}
 }
 

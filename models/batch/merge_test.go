@@ -109,9 +109,11 @@ func lateFaultScenarios() map[string]testScenario {
 func TestMergingKeepsRecordCountsUnderLateFaults(t *testing.T) {
 	for name, s := range lateFaultScenarios() { // order: the subtests are independent
 		t.Run(name, func(t *testing.T) {
-			s.duration, s.producersYAML = "120 s", twoProducersYAML
+			s.duration = "120 s"
+			s.producersYAML = twoProducersYAML
 			plain, merging := newMergingRunners(t, s.yaml())
-			want, got := plain.run(0), merging.run(0)
+			want := plain.run(0)
+			got := merging.run(0)
 			if metric, _, _ := strings.Cut(name, " "); want.metricValue(metric) == 0 {
 				t.Errorf("%s is 0", metric)
 			}
@@ -130,7 +132,8 @@ func TestMergedRecordsKeepTheirLatencies(t *testing.T) {
 		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n",
 	}
 	plain, merging := newMergingRunners(t, s.yaml())
-	want, got := plain.run(0), merging.run(0)
+	want := plain.run(0)
+	got := merging.run(0)
 	for _, name := range []string{"delivery.latency", "lag.time"} {
 		for _, q := range []float64{0.25, 0.5, 0.99, 1} {
 			x := want.metricObservation(name).Distribution.Quantile(q)
@@ -169,13 +172,15 @@ func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
 		"records.delivered": {},
 	} {
 		t.Run(metric, func(t *testing.T) {
-			s.duration, s.producersYAML = "120 s", evenRateProducer+
-				"  - {name: q, topic: events, rate: 70/s, arrivals: even, record_size: 2000 B, client: java}\n"+
+			s.duration = "120 s"
+			s.producersYAML = evenRateProducer +
+				"  - {name: q, topic: events, rate: 70/s, arrivals: even, record_size: 2000 B, client: java}\n" +
 				"  - {name: r, topic: events, rate: 0.1/s, arrivals: even, record_size: 100 B, client: java}\n"
 			s.consumersYAML = cmp.Or(s.consumersYAML, fmt.Sprintf(reader, "earliest"))
 			s.faultsYAML = cmp.Or(s.faultsYAML, "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n")
 			plain, merging := newMergingRunners(t, s.yaml())
-			want, got := plain.run(0), merging.run(0)
+			want := plain.run(0)
+			got := merging.run(0)
 			assertBetween(t, metric, want.metricValue(metric), 1000, math.Inf(1))
 			counts := recordCounts(got.result)
 			for name, n := range recordCounts(want.result) { // order: each metric is compared on its own
@@ -192,7 +197,8 @@ func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
 // After the loss of its only disk, a partition reuses the offsets of batches that were merged.
 func TestBatchesAtReusedOffsetsWaitForTheDisk(t *testing.T) {
 	s := lateFaultScenarios()["records.lost.acked after the loss of the only disk"]
-	s.duration, s.producersYAML = "120 s", twoProducersYAML
+	s.duration = "120 s"
+	s.producersYAML = twoProducersYAML
 	_, merging := newMergingRunners(t, s.yaml())
 	merging.run(0)
 	c := &merging.runner.world.cluster
@@ -210,7 +216,8 @@ func TestArrivalsOfBillionsOfRecordsAreCounted(t *testing.T) {
 	c := &r.runner.world.cluster
 	i := slices.IndexFunc(c.batches, func(b batchState) bool { return b.producer >= 0 && b.appendCount > 0 })
 	b := c.batches[i]
-	b.recordCount, b.maxTimestamp = records, c.records[b.firstRecord].first
+	b.recordCount = records
+	b.maxTimestamp = c.records[b.firstRecord].first
 	c.batches = []batchState{b, b}
 	table := arrivalTable{cluster: c}
 	assertBetween(t, "arrivals", table.recordsBefore(b.partition, 2*time.Second), 2*records, 2*records)
@@ -229,7 +236,8 @@ func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
 	}
 	plain, merging := newMergingRunners(t, s.yaml())
 	assertSameCounts(t, plain.run(0).result, merging.run(0).result)
-	want, got := plain.runner.world.servers.tiered.counts, merging.runner.world.servers.tiered.counts
+	want := plain.runner.world.servers.tiered.counts
+	got := merging.runner.world.servers.tiered.counts
 	if merging.runner.world.cluster.merging.mergedEnds[0] < 5000 || want.ReadBytes == 0 ||
 		got.UploadedBytes != want.UploadedBytes || got.ReadBytes != want.ReadBytes || got.LocalBytes != want.LocalBytes {
 		t.Errorf("the tiers have moved %+v with merging and %+v without", got, want)
@@ -239,7 +247,8 @@ func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
 // Every run must keep its invariants and bounds. Its events change only if it reads merged batches. Retention may end a
 // segment a few records earlier or later, because the sizes and times within a merged batch are averages.
 func TestMergingInRandomScenarios(t *testing.T) {
-	first, same := flagValue[uint64]("swarm.first"), 0
+	first := flagValue[uint64]("swarm.first")
+	same := 0
 	for seed := first; seed < first+max(3, uint64(2*simulatedHoursToTest())); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text, _ := generateRandomScenario(seed)
@@ -265,7 +274,8 @@ func TestMergingInRandomScenarios(t *testing.T) {
 
 func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
 	s := lateFaultScenarios()["records.lost.acked after an unclean election"]
-	s.duration, s.producersYAML = "120 s", twoProducersYAML
+	s.duration = "120 s"
+	s.producersYAML = twoProducersYAML
 	plain, merging := newMergingRunners(t, s.yaml())
 	_, want, err := plain.runner.Record(t.Context(), 0)
 	if err != nil {

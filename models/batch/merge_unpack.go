@@ -39,7 +39,8 @@ func (c *cluster) unpackFrom(rep *replica, from kafka.Offset, room int64) {
 		if b := &c.batches[log.entryAt(at).batch]; b.isMerged() {
 			c.unpack(rep, from, max(minBatchesPerUnpack, (log.endPosition()-at)/entriesMovedPerBatch))
 		} else {
-			from, room = log.offsetAfter(at), room-int64(b.bytes)
+			from = log.offsetAfter(at)
+			room -= int64(b.bytes)
 		}
 	}
 }
@@ -65,10 +66,13 @@ func (c *cluster) windowAt(log *replicaLog, offset kafka.Offset) (from, to int) 
 // batches, each of its author's mean size, in the order of their append times. The parts before and after them stay merged.
 func (c *cluster) unpack(rep *replica, offset kafka.Offset, count int64) {
 	from, to := c.windowAt(&rep.log, offset)
-	first, authors, bytes := rep.log.entries[from], make([]unpacker, 0, to-from), int64(0)
+	first := rep.log.entries[from]
+	authors := make([]unpacker, 0, to-from)
+	bytes := int64(0)
 	for _, e := range rep.log.entries[from:to] {
 		b := &c.batches[e.batch]
-		authors, bytes = append(authors, unpacker{id: e.batch, whole: *b, rest: b.firstRecord}), bytes+int64(b.bytes)
+		authors = append(authors, unpacker{id: e.batch, whole: *b, rest: b.firstRecord})
+		bytes += int64(b.bytes)
 	}
 	parts := c.takeWindow(nil, authors, timeOfRecord(authors, int64(offset-first.baseOffset)))
 	end := first.baseOffset
@@ -77,7 +81,8 @@ func (c *cluster) unpack(rep *replica, offset kafka.Offset, count int64) {
 	}
 	for u := nextToAppend(authors); u != nil && count > 0; u = nextToAppend(authors) {
 		id := c.takeBatches(u, u.taken+1)
-		parts, end = append(parts, id), end+kafka.Offset(c.batches[id].recordCount)
+		parts = append(parts, id)
+		end += kafka.Offset(c.batches[id].recordCount)
 		if end > offset {
 			count--
 		}
@@ -125,7 +130,8 @@ func (u *unpacker) batchesBefore(at sim.Time) int32 {
 func timeOfRecord(authors []unpacker, index int64) sim.Time {
 	low, high := sim.Never, sim.Time(0)
 	for i := range authors {
-		low, high = min(low, authors[i].whole.firstAppendAt), max(high, authors[i].whole.lastAppendAt)
+		low = min(low, authors[i].whole.firstAppendAt)
+		high = max(high, authors[i].whole.lastAppendAt)
 	}
 	return low + sim.Time(sort.Search(int(high-low), func(delay int) bool {
 		records := int64(0)
@@ -143,7 +149,8 @@ func nextToAppend(authors []unpacker) (next *unpacker) {
 	for i := range authors {
 		if u := &authors[i]; u.taken < u.whole.mergedCount {
 			if at := u.appendTimeOf(u.taken); at < earliest {
-				next, earliest = u, at
+				next = u
+				earliest = at
 			}
 		}
 	}
@@ -164,22 +171,34 @@ func (c *cluster) takeWindow(parts []batchID, authors []unpacker, before sim.Tim
 
 // takeBatches returns a part that holds the remaining batches with an index below to.
 func (c *cluster) takeBatches(u *unpacker, to int32) batchID {
-	whole, from := &u.whole, u.taken
-	id, commit := u.id, whole.offsetCommitIndex // The last part keeps the ID, because it holds the offset commits and ends a log as the whole did.
+	whole := &u.whole
+	from := u.taken
+	// The last part keeps the ID, because it holds the offset commits and ends a log as the whole did.
+	id := u.id
+	commit := whole.offsetCommitIndex
 	u.taken = to
 	if to < whole.mergedCount {
-		id, commit = c.allocateBatch(), -1
+		id = c.allocateBatch()
+		commit = -1
 	}
-	b, firstIndex := &c.batches[id], u.shareOf(whole.recordCount, from)
+	b := &c.batches[id]
+	firstIndex := u.shareOf(whole.recordCount, from)
 	*b = *whole
-	b.mergedCount, b.offsetCommitIndex, b.window = to-from, commit, windowPlace{}
-	b.recordCount, b.bytes = u.shareOf(whole.recordCount, to)-firstIndex, u.shareOf(whole.bytes, to)-u.shareOf(whole.bytes, from)
+	b.mergedCount = to - from
+	b.offsetCommitIndex = commit
+	b.window = windowPlace{}
+	b.recordCount = u.shareOf(whole.recordCount, to) - firstIndex
+	b.bytes = u.shareOf(whole.bytes, to) - u.shareOf(whole.bytes, from)
 	b.firstAppendAt, b.lastAppendAt = u.appendTimes().at(firstIndex), u.appendTimeOf(to-1)
 	if u.rest >= 0 {
 		b.firstRecord, u.rest = u.rest, c.splitRange(u.rest, b.recordCount)
-		r, start := &c.records[b.firstRecord], &c.records[whole.firstRecord]
-		r.nextInBatch, r.number, b.maxTimestamp = -1, start.number, r.last
-		b.firstAppendAt, b.lastAppendAt = max(b.firstAppendAt, r.first), max(b.lastAppendAt, r.last)
+		r := &c.records[b.firstRecord]
+		start := &c.records[whole.firstRecord]
+		r.nextInBatch = -1
+		r.number = start.number
+		b.maxTimestamp = r.last
+		b.firstAppendAt = max(b.firstAppendAt, r.first)
+		b.lastAppendAt = max(b.lastAppendAt, r.last)
 		b.times.moveProducerTimes(r.first - start.first)
 	}
 	if b.mergedCount == 1 {
@@ -201,14 +220,16 @@ func (t *batchTimes) moveProducerTimes(delay sim.Time) {
 // the previous entry and the end of the window.
 func (c *cluster) replaceEntries(log *replicaLog, at, to int, parts []batchID, bytes int64) {
 	e := log.entries[at]
-	end, diskBytesPerByte := log.entries[to-1].diskBytePosition, 1.0
+	end := log.entries[to-1].diskBytePosition
+	diskBytesPerByte := 1.0
 	if at > 0 {
 		diskBytesPerByte = float64(end-log.entries[at-1].diskBytePosition) / float64(bytes)
 	}
 	log.entries = slices.Insert(log.entries, at, make([]logEntry, len(parts)-(to-at))...)
 	for i, id := range parts {
 		bytes -= int64(c.batches[id].bytes)
-		e.batch, e.diskBytePosition = id, end-int64(diskBytesPerByte*float64(bytes))
+		e.batch = id
+		e.diskBytePosition = end - int64(diskBytesPerByte*float64(bytes))
 		log.entries[at+i] = e
 		c.logEntryWritten(&log.entries[at+i])
 		e.baseOffset += kafka.Offset(c.batches[id].recordCount)

@@ -27,14 +27,16 @@ type Flush struct {
 // StallBacklogs returns one StallBacklog for each of the given partitions, which must be the result of
 // the runner's latest call of MeasureImpact.
 func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
-	w, backlogs := &r.world, make([]StallBacklog, len(partitions))
+	w := &r.world
+	backlogs := make([]StallBacklog, len(partitions))
 	appendTimes := make([][]time.Duration, len(partitions)*len(w.topology.producers)) // by partition and instance
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
 		if b.outcome == batchFromGroupCoordinator || b.occurrencesInFinalLog == 0 || b.firstRecord < 0 || int(b.partition) >= len(partitions) {
 			continue
 		}
-		stall, created := partitions[b.partition].LongestWriteStall, timeSinceScenarioStart(w.cluster.records[b.firstRecord].first)
+		stall := partitions[b.partition].LongestWriteStall
+		created := timeSinceScenarioStart(w.cluster.records[b.firstRecord].first)
 		if stall.length() <= maxHealthyAckLatency || created < stall.From-maxHealthyAckLatency || created >= stall.To {
 			continue
 		}

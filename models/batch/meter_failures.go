@@ -21,13 +21,16 @@ func (w *world) countFailedSends(impact *PartitionImpact, b *batchState) {
 	if b.outcome != batchFailed || b.firstRecord < 0 || b.lossWay != way.RetriesExhausted && b.lossWay != way.NoLeader {
 		return
 	}
-	producer, sentAt := w.topology.producers[b.producer].specIndex, timeSinceScenarioStart(w.cluster.records[b.firstRecord].first)
+	producer := w.topology.producers[b.producer].specIndex
+	sentAt := timeSinceScenarioStart(w.cluster.records[b.firstRecord].first)
 	i := slices.IndexFunc(impact.FailedSends, func(f FailedSends) bool { return f.ProducerIndex == producer })
 	if i < 0 {
-		i, impact.FailedSends = len(impact.FailedSends), append(impact.FailedSends, FailedSends{ProducerIndex: producer, FirstSentAt: sentAt})
+		i = len(impact.FailedSends)
+		impact.FailedSends = append(impact.FailedSends, FailedSends{ProducerIndex: producer, FirstSentAt: sentAt})
 	}
 	f := &impact.FailedSends[i]
-	f.FirstSentAt, f.Records = min(f.FirstSentAt, sentAt), f.Records+int64(b.recordCount)
+	f.FirstSentAt = min(f.FirstSentAt, sentAt)
+	f.Records += int64(b.recordCount)
 	if b.lossWay == way.NoLeader {
 		f.NoLeaderRecords += int64(b.recordCount)
 	}

@@ -61,7 +61,8 @@ func (x *inFlightMeter) onSend(m *message) {
 
 func (x *inFlightMeter) recordSendTimes(m *message) {
 	w := x.world
-	x.ackSentAt, x.replicatedAt = padWithNever(x.ackSentAt, len(w.cluster.batches)), padWithNever(x.replicatedAt, len(w.cluster.batches))
+	x.ackSentAt = padWithNever(x.ackSentAt, len(w.cluster.batches))
+	x.replicatedAt = padWithNever(x.replicatedAt, len(w.cluster.batches))
 	for k := range m.partitions {
 		p := &m.partitions[k]
 		switch {

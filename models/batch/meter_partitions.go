@@ -210,9 +210,11 @@ func (m *partitionMeter) onDelivered(group int, groupPartition groupPartitionID,
 	if m == nil {
 		return
 	}
-	read, delay := &m.groupImpacts[group][groupPartition], Interval{From: timeSinceScenarioStart(generated), To: timeSinceScenarioStart(now)}
+	read := &m.groupImpacts[group][groupPartition]
+	delay := Interval{From: timeSinceScenarioStart(generated), To: timeSinceScenarioStart(now)}
 	if delay.length() > read.LongestDeliveryDelay.length() {
-		read.LongestDeliveryDelay, read.DelayVisibleAsLag = delay, m.lagDurations[group][groupPartition]
+		read.LongestDeliveryDelay = delay
+		read.DelayVisibleAsLag = m.lagDurations[group][groupPartition]
 	}
 	switch last := len(read.DeliveryDelays) - 1; {
 	case delay.length() <= maxHealthyAckLatency:
@@ -233,7 +235,8 @@ func (m *partitionMeter) sampleLag(w *world, now sim.Time) {
 			case !hasLeader:
 			case rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)):
 				m.lagDurations[g][groupPartition] += metricSampleInterval
-				d, longest := m.lagDurations[g][groupPartition], &m.groupImpacts[g][groupPartition].LongestLag
+				d := m.lagDurations[g][groupPartition]
+				longest := &m.groupImpacts[g][groupPartition].LongestLag
 				if d > longest.length() {
 					*longest = Interval{From: timeSinceScenarioStart(now) - d, To: timeSinceScenarioStart(now)}
 				}
@@ -409,7 +412,8 @@ func (w *world) permanentlyDownBrokers() []bool {
 // the replicas that are not permanently down. It also returns true if too few replicas remain for
 // the partition ever to accept a write again.
 func (w *world) isPartitionRecovered(now sim.Time, p kafka.PartitionID, down []bool) bool {
-	s, v := &w.cluster.controlPlane.committedPartitionStates[p], &w.cluster.metrics.partitions[p]
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
+	v := &w.cluster.metrics.partitions[p]
 	if s.Leader == kafka.NoReplica {
 		return !slices.ContainsFunc(w.cluster.replicaAssignments[p], func(id kafka.BrokerID) bool { return !down[id-1] })
 	}
@@ -431,7 +435,9 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 	m.statesAtFaultBoundaries = append(m.statesAtFaultBoundaries, w.partitionStates())
 	impacts := make([]PartitionImpact, 0, len(w.topology.partitions))
 	for p := range w.topology.partitions {
-		at, c, v := &w.topology.partitions[p], &m.changeStatsByPartition[p], &w.cluster.metrics.partitions[p]
+		at := &w.topology.partitions[p]
+		c := &m.changeStatsByPartition[p]
+		v := &w.cluster.metrics.partitions[p]
 		if w.topology.topics[at.topicIndex].internal {
 			break // Stop at the first internal topic, because all remaining topics are internal too.
 		}
@@ -500,7 +506,8 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 	mask := w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscriberGroupMask
 	removal := w.cluster.removalOf(id)
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-		lost, n := RecordLossCounts{}, int64(w.cluster.records[r].count)
+		lost := RecordLossCounts{}
+		n := int64(w.cluster.records[r].count)
 		if b.appendCount > 0 {
 			lost.Truncated = n
 		}

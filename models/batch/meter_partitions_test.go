@@ -95,7 +95,8 @@ func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	baseline := a.newRunner(t)
 	a.faultsYAML = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
 	faulty := a.newRunner(t)
-	n, runsWithLoss := runCountForTestMode(30), 0
+	n := runCountForTestMode(30)
+	runsWithLoss := 0
 	for i := range n {
 		_, inFlight, err := baseline.runner.MeasureInFlight(t.Context(), i)
 		if err != nil {

@@ -117,7 +117,8 @@ type replicationOffsets struct{ appended, replicated, committed kafka.Offset }
 
 // add counts records that passed at the given time. Times outside of the load are ignored.
 func (m *throughputMeter) add(p *Progress, at sim.Time, records int64) {
-	since, load := at.Sub(sim.Time(prologueDuration)), m.world.topology.spec.Duration
+	since := at.Sub(sim.Time(prologueDuration))
+	load := m.world.topology.spec.Duration
 	if since >= 0 && since < load {
 		p[since*ProgressIntervalCount/load] += records
 	}
@@ -125,7 +126,8 @@ func (m *throughputMeter) add(p *Progress, at sim.Time, records int64) {
 
 // addTimes is add for records that passed at different times.
 func (m *throughputMeter) addTimes(p *Progress, times evenTimes) {
-	from, to := times.countBefore(sim.Time(prologueDuration)), times.countBefore(m.world.loadEndTime)
+	from := times.countBefore(sim.Time(prologueDuration))
+	to := times.countBefore(m.world.loadEndTime)
 	if from >= to {
 		return
 	}
@@ -138,7 +140,8 @@ func (m *throughputMeter) addTimes(p *Progress, times evenTimes) {
 }
 
 func (m *throughputMeter) writesOf(b *batchState) *WriteThroughput {
-	writes, producer := m.partitions[b.partition].Writes, m.world.topology.producers[b.producer].specIndex
+	writes := m.partitions[b.partition].Writes
+	producer := m.world.topology.producers[b.producer].specIndex
 	if writes[producer] == nil {
 		key := producerAndLeader{producer, m.world.cluster.replicaAssignments[b.partition][0]}
 		if m.writeMeters[key] == nil {
@@ -209,7 +212,8 @@ func (m *throughputMeter) onSamplingTick(now sim.Time) {
 	}
 	m.throttledBrokerIDs = nil
 	for p := range m.partitions {
-		out, health := &m.partitions[p], &w.cluster.metrics.partitions[p]
+		out := &m.partitions[p]
+		health := &w.cluster.metrics.partitions[p]
 		if now >= w.cluster.metrics.warmupEnd && health.UnderReplicated {
 			out.UnderReplicatedTime += metricSampleInterval
 		}
@@ -223,7 +227,8 @@ func (m *throughputMeter) onSamplingTick(now sim.Time) {
 		if !hasLeader {
 			continue
 		}
-		before, current := m.offsets[p], replicationOffsets{leader.log.endOffset, leader.log.endOffset, leader.highWatermark}
+		before := m.offsets[p]
+		current := replicationOffsets{leader.log.endOffset, leader.log.endOffset, leader.highWatermark}
 		for i := range w.cluster.replicaAssignments[p] {
 			current.replicated = min(current.replicated, w.cluster.replicas[w.topology.partitions[p].firstReplica+i].log.endOffset)
 		}
@@ -236,7 +241,8 @@ func (m *throughputMeter) onSamplingTick(now sim.Time) {
 
 // sampleWarmupStall measures the stall of a partition that is waiting for an acknowledgement during the warm-up.
 func (m *throughputMeter) sampleWarmupStall(now sim.Time, p kafka.PartitionID) {
-	c, out := &m.world.cluster, &m.partitions[p]
+	c := &m.world.cluster
+	out := &m.partitions[p]
 	from := c.metrics.partitions[p].ackGapStart
 	out.LongestWarmupStall = max(out.LongestWarmupStall, now.Sub(from))
 	if longest := &m.warmupStallByTopic[c.topology.partitions[p].topicIndex]; now.Sub(from) > *longest {
@@ -265,16 +271,19 @@ func (m *throughputMeter) finish() {
 		m.partitions[p].LongestWriteStall = w.cluster.metrics.partitions[p].longestAckGap
 		for _, writes := range m.partitions[p].Writes { // order: each producer has its own meters
 			writes.LatencyWaits = writes.meters[0].Observations()
-			writes.meters[0].Recorder, writes.meters = wait.Recorder{}, nil
+			writes.meters[0].Recorder = wait.Recorder{}
+			writes.meters = nil
 		}
 	}
 	for g := range w.topology.groups {
 		info := &w.topology.groups[g]
 		for i, owner := range w.cluster.consumers.groups[g].ownerByPartition[:info.nonRetryPartitionCount] {
 			reads := m.readsOf(info.partitions[i].partition, g)
-			reads.MemberNumber, reads.FollowerID = max(0, int(owner)-info.firstMember+1), w.cluster.readReplicaOf(g, groupPartitionID(i))
+			reads.MemberNumber = max(0, int(owner)-info.firstMember+1)
+			reads.FollowerID = w.cluster.readReplicaOf(g, groupPartitionID(i))
 			reads.LatencyWaits = reads.meters[0].Observations()
-			reads.meters[0].Recorder, reads.meters = wait.Recorder{}, nil
+			reads.meters[0].Recorder = wait.Recorder{}
+			reads.meters = nil
 		}
 	}
 }

@@ -45,9 +45,11 @@ func (t latencyQuantileTable) at(bits uint64) time.Duration {
 }
 
 func newLatencyTable(latency scenario.Latency, scale float64) latencyQuantileTable {
-	sigma, count := 0.0, 1
+	sigma := 0.0
+	count := 1
 	if latency.P99 > latency.Median {
-		sigma, count = math.Log(float64(latency.P99)/float64(latency.Median))/rng.StdNormalP99, latencyQuantileCount
+		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.StdNormalP99
+		count = latencyQuantileCount
 	}
 	t := make(latencyQuantileTable, count)
 	for i := range t {
@@ -70,10 +72,12 @@ func (n *network) send(id msgID, ready sim.Time) {
 	case !n.isClient(m.from):
 		n.transmit(id, ready)
 	case ready > n.engine.Now():
-		m.sentAt, m.leftMachineAt = sim.Never, sim.Never
+		m.sentAt = sim.Never
+		m.leftMachineAt = sim.Never
 		n.engine.Schedule(ready, evClientSend, m.from, int64(id))
 	default:
-		m.sentAt, m.leftMachineAt = sim.Never, sim.Never
+		m.sentAt = sim.Never
+		m.leftMachineAt = sim.Never
 		n.sendFromClient(ready, id)
 	}
 }
@@ -92,7 +96,8 @@ func (n *network) sendFromClient(now sim.Time, id msgID) {
 // machine once the NIC has sent it, and arrives half a round trip later.
 func (n *network) transmit(id msgID, ready sim.Time) {
 	m := &n.messages[id]
-	m.sentAt, m.leftMachineAt = ready, ready
+	m.sentAt = ready
+	m.leftMachineAt = ready
 	n.inFlightMeter.onSend(m)
 	if m.from < n.brokerCount && !m.isControlPlane() {
 		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), ready, m.bytes)
@@ -108,7 +113,8 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 		n.usage.ofClient(m.from, m.to).networkBytes += m.bytes
 		if p := &n.processes[m.to]; m.kind == msgProduceReply && p.firstAckDelay > 0 {
 			n.traceDelay(m, arrive, arrive.Add(p.firstAckDelay), stageLinkDelay, m.brokerEnd())
-			arrive, p.firstAckDelay = arrive.Add(p.firstAckDelay), 0
+			arrive = arrive.Add(p.firstAckDelay)
+			p.firstAckDelay = 0
 		}
 	}
 	var windowDelay, lossDelay time.Duration
@@ -245,7 +251,9 @@ func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 		}
 		if t.connectTimeout > 0 && at >= sent.Add(t.connectTimeout) {
 			sent = sent.Add(t.connectTimeout)
-			at, wait, n = sent, first, -1
+			at = sent
+			wait = first
+			n = -1
 		}
 	}
 	return at
@@ -475,8 +483,12 @@ func (n *network) killProcess(now sim.Time, node nodeID, machineLost bool) {
 	if p.paused {
 		n.pausedProcessCount--
 	}
-	p.up, p.paused, p.votesInQuorum = false, false, false
-	p.lastDeadIncarnation, p.diedAt, p.diedWithMachine = p.incarnation, now, machineLost
+	p.up = false
+	p.paused = false
+	p.votesInQuorum = false
+	p.lastDeadIncarnation = p.incarnation
+	p.diedAt = now
+	p.diedWithMachine = machineLost
 	if machineLost {
 		p.hostUp = false
 	}
@@ -495,7 +507,9 @@ func (n *network) killProcess(now sim.Time, node nodeID, machineLost bool) {
 func (n *network) startProcess(node nodeID) {
 	p := &n.processes[node]
 	p.incarnation++
-	p.up, p.hostUp, p.paused = true, true, false
+	p.up = true
+	p.hostUp = true
+	p.paused = false
 }
 
 // pauseProcess suspends a process without closing its sockets, like SIGSTOP.
@@ -504,7 +518,8 @@ func (n *network) pauseProcess(now sim.Time, node nodeID) {
 	if !p.paused {
 		n.pausedProcessCount++
 	}
-	p.paused, p.pausedAt = true, now
+	p.paused = true
+	p.pausedAt = now
 }
 
 // resumeProcess resumes a paused process and reschedules its deferred events, in order, at now.

@@ -48,7 +48,8 @@ func newConnectionPool(clients, brokers int) connectionPool {
 func (c *connectionPool) open(broker nodeID) connID {
 	id := connID(len(c.all))
 	if n := len(c.freeIDs); n > 0 {
-		id, c.freeIDs = c.freeIDs[n-1], c.freeIDs[:n-1]
+		id = c.freeIDs[n-1]
+		c.freeIDs = c.freeIDs[:n-1]
 	} else {
 		c.all = append(c.all, connection{})
 	}
@@ -171,7 +172,8 @@ func (n *network) afterResponseSent(conn connID, at sim.Time) {
 func (n *network) unmuteConnection(conn connID, at sim.Time) {
 	c := &n.connections.all[conn]
 	at = max(at, c.throttledUntil)
-	c.activeRequest, c.mutedUntil = noMessage, at
+	c.activeRequest = noMessage
+	c.mutedUntil = at
 	if next := n.popMessage(&c.queuedRequests); next != noMessage {
 		n.engine.Schedule(at, evTakeRequestFromSocket, n.messages[next].to, int64(next))
 	}

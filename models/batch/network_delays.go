@@ -47,11 +47,14 @@ func (n *network) addDelay(m *message, from, to sim.Time, stage waitStage, broke
 	isSlow := linkStages.has(stage) || stage == stageSlowFetch
 	switch {
 	case stage == stageDeadConnection:
-		stage, broker = stageSilentFollower, f.follower
+		stage = stageSilentFollower
+		broker = f.follower
 	case isSlow && f.isCatchingUp:
-		stage, broker = stageCatchUp, f.follower
+		stage = stageCatchUp
+		broker = f.follower
 	case isSlow:
-		stage, broker = stageSlowFetch, f.follower
+		stage = stageSlowFetch
+		broker = f.follower
 	}
 	f.delays.add(from, to, stage, broker)
 }
@@ -66,7 +69,8 @@ func (m *message) brokerEnd() nodeID { return min(m.from, m.to) }
 // traceClientRequest notes that a client's request reaches a broker's machine now, and has passed its NIC at receivedAt.
 func (n *network) traceClientRequest(m *message, now, receivedAt sim.Time) {
 	use := n.usage.ofClient(m.to, m.from)
-	use.requests, use.networkBytes = use.requests+1, use.networkBytes+m.bytes
+	use.requests++
+	use.networkBytes += m.bytes
 	if m.trace != nil {
 		m.trace.arrivedAt = now
 	} else if path := n.pathOfFetch(m); path != nil {

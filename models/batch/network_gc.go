@@ -51,7 +51,9 @@ func (m *machines) chargeCPUTowardGC(b int, end sim.Time, work time.Duration) {
 // resetHeap gives broker b the empty heap of a newly started process.
 func (m *machines) resetHeap(now sim.Time, b int) {
 	heap := &m.jvmHeaps[b]
-	heap.idleCPUChargedUntil, heap.pauseStart, heap.pauseEnd = now, 0, 0
+	heap.idleCPUChargedUntil = now
+	heap.pauseStart = 0
+	heap.pauseEnd = 0
 	if h := m.host.Hardware(b); h.GCEvery.Median > 0 {
 		heap.cpuUntilGC = heap.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
 	}

@@ -100,7 +100,8 @@ func (n *network) addLossyConnection(key channel, isOpen bool) *lossyConnection 
 	l := &n.lossyLinks
 	l.lastID++
 	if l.byChannel == nil {
-		l.byChannel, l.busy = map[channel]*lossyConnection{}, map[int64]*lossyConnection{}
+		l.byChannel = map[channel]*lossyConnection{}
+		l.busy = map[int64]*lossyConnection{}
 	}
 	c := &lossyConnection{Connection: tcp.New(n.pathOf(key), isOpen, &n.latencyRNGs[key.client]), channel: key, id: l.lastID, eventAt: sim.Never}
 	l.byChannel[key] = c
@@ -129,7 +130,8 @@ func (n *network) lossyConnectionOf(m *message) *lossyConnection {
 	if !isLossy && len(n.lossyLinks.busy) == 0 {
 		return nil
 	}
-	c, key := m.lossyConnection, n.channelOf(m)
+	c := m.lossyConnection
+	key := n.channelOf(m)
 	if c == nil {
 		if m.connectTimeout > 0 && m.from == key.client && m.conn < 0 {
 			n.reconnect(key)
@@ -148,10 +150,14 @@ func (n *network) lossyConnectionOf(m *message) *lossyConnection {
 // sendOnLossyConnection passes a message to TCP. Without any fault, it would arrive at the given time, which includes
 // windowDelay. The wait from then on is charged to the link's delay and to packet loss.
 func (n *network) sendOnLossyConnection(c *lossyConnection, id msgID, arrive sim.Time, windowDelay time.Duration) {
-	m, f := &n.messages[id], &n.linkFaults[n.linkIndex(c.client, c.server)]
-	side, window := tcp.Server, n.windowBytes(m)
+	m := &n.messages[id]
+	f := &n.linkFaults[n.linkIndex(c.client, c.server)]
+	side := tcp.Server
+	window := n.windowBytes(m)
 	if m.from == c.client {
-		side, window = tcp.Client, math.MaxInt64 // receiveAtBroker limits requests.
+		// receiveAtBroker limits requests.
+		side = tcp.Client
+		window = math.MaxInt64
 	}
 	dueAt := arrive.Add(max(0, f.delay-f.jitter))
 	n.traceDelay(m, arrive, dueAt, stageLinkDelay, m.brokerEnd())
@@ -164,7 +170,8 @@ func (n *network) sendOnLossyConnection(c *lossyConnection, id msgID, arrive sim
 	}
 	c.Advance(n.engine.Now()-1, n.pathOf(c.channel))
 	c.inTransit[side] = append(c.inTransit[side], messageInTransit{id, c.Write(side, m.leftMachineAt, max(1, m.bytes), window), dueAt})
-	m.lossyConnection, n.lossyLinks.busy[c.id] = c, c
+	m.lossyConnection = c
+	n.lossyLinks.busy[c.id] = c
 	n.scheduleTCPStep(c)
 }
 

@@ -41,10 +41,12 @@ func TestLossyConnectionsSurviveOtherFaults(t *testing.T) {
 				"  - {at: 20 s, kind: broker_crash, target: broker 2, duration: 5 s}\n",
 		}.newRunner(t)
 		for run := range 3 {
-			lastOpened, lastID := sim.Time(0), int64(0)
+			lastOpened := sim.Time(0)
+			lastID := int64(0)
 			o := s.runWithHook(run, func(w *world, e *sim.Event) {
 				if id := w.net.lossyLinks.lastID; id > lastID {
-					lastOpened, lastID = e.At, id
+					lastOpened = e.At
+					lastID = id
 				}
 			})
 			assertBetween(t, client+": seconds until the last lossy connection", scenarioTime(lastOpened).Seconds(), 2, 47)

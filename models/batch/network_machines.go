@@ -120,14 +120,17 @@ func (m *machines) SpendCPUSendingResponse(b int, at sim.Time, bytes int64, extr
 // chargeExtraRequestLoad charges broker b the CPU time and network traffic of count additional
 // requests, as background work. in and out are the bytes of one request and its response.
 func (n *network) chargeExtraRequestLoad(now sim.Time, b int, count, in, out float64) {
-	m, broker := &n.machines, &n.brokers[b]
+	m := &n.machines
+	broker := &n.brokers[b]
 	work := time.Duration(count * float64(m.host.RequestCPUTime(b, unit.Bytes(in+out))))
 	_, end := m.host.RunOnBackgroundThread(now, b, work)
 	m.chargeCPU(b, end, work)
-	received, sent := int64(count*in), int64(count*out)
+	received := int64(count * in)
+	sent := int64(count * out)
 	m.ReceiveOnNIC(b, now, received)
 	m.SendOnNIC(b, now, sent)
-	broker.bytesIn, broker.bytesOut = broker.bytesIn+received, broker.bytesOut+sent
+	broker.bytesIn += received
+	broker.bytesOut += sent
 }
 
 // chargeCPU accounts for CPU work of broker b that finishes at time end. The work counts toward the

@@ -124,11 +124,21 @@ func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
 		n.firstFreeMessage = n.messages[id].next
 	}
 	m := &n.messages[id]
-	parts, entries, topicMetadata := m.partitions[:0], m.logEntries[:0], m.topicMetadata[:0]
+	parts := m.partitions[:0]
+	entries := m.logEntries[:0]
+	topicMetadata := m.topicMetadata[:0]
 	*m = message{} // A literal with fields would be built on the stack and copied.
-	m.kind, m.from, m.to, m.conn, m.next, m.rngIndex = kind, from, to, -1, noMessage, int32(from)
-	m.partitions, m.logEntries, m.topicMetadata = parts, entries, topicMetadata
-	m.fromIncarnation, m.toIncarnation = n.incarnationOf(from), n.incarnationOf(to)
+	m.kind = kind
+	m.from = from
+	m.to = to
+	m.conn = -1
+	m.next = noMessage
+	m.rngIndex = int32(from)
+	m.partitions = parts
+	m.logEntries = entries
+	m.topicMetadata = topicMetadata
+	m.fromIncarnation = n.incarnationOf(from)
+	m.toIncarnation = n.incarnationOf(to)
 	return id
 }
 

@@ -5,7 +5,8 @@ import "github.com/kafkasim/kafkasim/sim/rng"
 // resetNetwork initializes the processes, racks and connections for a new replication.
 func (n *network) resetNetwork() {
 	p := n.topology
-	n.brokerCount, n.serverCount = nodeID(p.brokerCount), nodeID(p.brokerAndControllerCount)
+	n.brokerCount = nodeID(p.brokerCount)
+	n.serverCount = nodeID(p.brokerAndControllerCount)
 	n.processes = make([]process, p.nodeCount)
 	for i := range n.processes {
 		n.processes[i] = process{up: true, hostUp: true, votesInQuorum: true, incarnation: 1, lastDeadIncarnation: -1}

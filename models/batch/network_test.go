@@ -21,7 +21,8 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 			"     config: {acks: all, linger.ms: 0}}\n",
 	}.newRunner(t)
 	last := map[int32]int64{}
-	done, queued := 0, 0
+	done := 0
+	queued := 0
 	o := s.runWithHooks(0, func(w *world, e *sim.Event) {
 		if e.Kind != evPassRequestToIOThread || w.net.messages[e.Arg].kind != msgProduce {
 			return
@@ -63,7 +64,8 @@ func TestTCPRetransmissionSchedule(t *testing.T) {
 		{20 * time.Second, 25600 * time.Millisecond, 35 * time.Second},
 	} {
 		for phase := time.Duration(0); phase < 3*time.Second; phase += 7 * time.Millisecond {
-			data, syn := retransmitTimer{initialTimeout: tcp.MinRTO, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: phase}, retransmitTimer{initialTimeout: tcp.SYNTimeout, retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff, kernelTickOffset: phase}
+			data := retransmitTimer{initialTimeout: tcp.MinRTO, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: phase}
+			syn := retransmitTimer{initialTimeout: tcp.SYNTimeout, retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff, kernelTickOffset: phase}
 			checkRetransmitTime(t, c.heal, data.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.data)
 			checkRetransmitTime(t, c.heal, syn.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.syn)
 		}

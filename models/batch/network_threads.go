@@ -115,8 +115,10 @@ func (n *network) replyToRequest(id msgID, kind messageKind, bytes int64, ready 
 	m := &n.messages[id]
 	m.from, m.to = m.to, m.from
 	m.fromIncarnation, m.toIncarnation = m.toIncarnation, m.fromIncarnation
-	m.kind, m.bytes = kind, bytes
-	m.sentAt, m.leftMachineAt = sim.Never, sim.Never
+	m.kind = kind
+	m.bytes = bytes
+	m.sentAt = sim.Never
+	m.leftMachineAt = sim.Never
 	switch {
 	case m.from >= n.brokerCount || m.isControlPlane():
 		n.transmitResponse(id, ready)
@@ -147,7 +149,8 @@ func (n *network) transmitResponse(id msgID, sent sim.Time) {
 	m := &n.messages[id]
 	if m.kind == msgReplicaFetchReply {
 		s := &n.fetchers[m.fetcher]
-		s.lastAnsweredRequest, s.responseSentAt = int32(m.requestNumber), sent
+		s.lastAnsweredRequest = int32(m.requestNumber)
+		s.responseSentAt = sent
 		s.requestAckDelay += (min(sent.Sub(s.lastFetchAt), tcp.DelayedAck) - s.requestAckDelay) / tcp.RTTSmoothingDivisor
 	}
 	if m.trace != nil {

@@ -72,12 +72,15 @@ func (u *usageMeter) ofClient(b, client nodeID) *resourceUse { return u.of(b, u.
 
 // addReplication counts bytes that a broker sends or receives as a replica, and the given number of fetches.
 func (u *resourceUse) addReplication(bytes, fetches int64) {
-	u.requests, u.networkBytes, u.replicatedBytes = u.requests+fetches, u.networkBytes+bytes, u.replicatedBytes+bytes
+	u.requests += fetches
+	u.networkBytes += bytes
+	u.replicatedBytes += bytes
 }
 
 // takeSnapshot stores the counters, and drops a snapshot whose neighbours are less than half their age apart.
 func (u *usageMeter) takeSnapshot(now sim.Time) {
-	u.snapshots, u.spare = append(u.snapshots, usageSnapshot{now, append(u.spare[:0], u.current...)}), nil
+	u.snapshots = append(u.snapshots, usageSnapshot{now, append(u.spare[:0], u.current...)})
+	u.spare = nil
 	for k := len(u.snapshots) - 2; k > 0; k-- {
 		if next := u.snapshots[k+1].at; 2*(next-u.snapshots[k-1].at) <= now-next {
 			u.spare = u.snapshots[k].uses
@@ -90,8 +93,10 @@ func (u *usageMeter) takeSnapshot(now sim.Time) {
 // usersOf returns whose traffic used a resource of broker b in a period, the largest first. The resource is
 // BrokerCPU, BrokerDisk, BrokerNetwork or Replication. The period is widened to the nearest snapshots.
 func (n *network) usersOf(b nodeID, resource wait.Reason, from, to sim.Time) []wait.User {
-	u, h := &n.usage, n.machines.host.Hardware(int(b))
-	before, after := u.snapshots[0], usageSnapshot{n.engine.Now(), u.current}
+	u := &n.usage
+	h := n.machines.host.Hardware(int(b))
+	before := u.snapshots[0]
+	after := usageSnapshot{n.engine.Now(), u.current}
 	for _, s := range u.snapshots {
 		if s.at <= from {
 			before = s
@@ -176,7 +181,8 @@ func (n *network) usersDuring(spans spanList) (users []wait.User) {
 // busiestBroker returns the total time of the spans with the given stages, and the broker that has the majority
 // of that time if any has (Boyer and Moore, "MJRTY: A fast majority vote algorithm", 1981).
 func (l spanList) busiestBroker(stages stageSet) (broker nodeID, total time.Duration) {
-	broker, lead := noNode, time.Duration(0)
+	broker = noNode
+	lead := time.Duration(0)
 	for i := range l {
 		if !stages.has(l[i].stage) {
 			continue
@@ -188,7 +194,8 @@ func (l spanList) busiestBroker(stages stageSet) (broker nodeID, total time.Dura
 		} else {
 			lead -= length
 			if lead < 0 {
-				broker, lead = l[i].broker, -lead
+				broker = l[i].broker
+				lead = -lead
 			}
 		}
 	}
@@ -198,10 +205,13 @@ func (l spanList) busiestBroker(stages stageSet) (broker nodeID, total time.Dura
 // countFetchedBatches counts one partition of a response to a follower. Its batches are their producers' traffic, or
 // catch-up traffic if the follower is out of sync. It returns the bytes of catch-up traffic.
 func (c *cluster) countFetchedBatches(m *message, leader, follower *replica, diskBytes int64) (catchUpBytes int64) {
-	u, first := &c.net.usage, m.partitions[len(m.partitions)-1].firstEntryIndex
+	u := &c.net.usage
+	first := m.partitions[len(m.partitions)-1].firstEntryIndex
 	isInSync := leader.leaderState.ISR.Committed.Has(follower.indexInAssignment)
 	for k := int(first); k < len(m.logEntries); k++ {
-		user, bytes, fetches := catchUpUser, c.entryBytes(&m.logEntries[k]), int64(0)
+		user := catchUpUser
+		bytes := c.entryBytes(&m.logEntries[k])
+		fetches := int64(0)
 		switch producer := c.batches[m.logEntries[k].batch].producer; {
 		case !isInSync:
 			catchUpBytes += bytes

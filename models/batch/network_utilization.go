@@ -31,7 +31,9 @@ func (m *utilizationMeter) sampleUsage(now sim.Time, machines *host.Machines, br
 	for b := range brokers {
 		usage := machines.Usage(now, b)
 		if len(m.usageAtStart) < brokers {
-			m.usageAtStart, m.usageAtLastSecond, m.latestUsage = append(m.usageAtStart, usage), append(m.usageAtLastSecond, usage), append(m.latestUsage, usage)
+			m.usageAtStart = append(m.usageAtStart, usage)
+			m.usageAtLastSecond = append(m.usageAtLastSecond, usage)
+			m.latestUsage = append(m.latestUsage, usage)
 			m.peakByBroker = append(m.peakByBroker, utilizationByResource{})
 			continue
 		}

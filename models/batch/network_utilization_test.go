@@ -45,7 +45,8 @@ faults: [{at: 1 s, kind: consumer_pause, target: member 1 of readers, duration: 
 	// During 2 of the 8 measured seconds, the load is twenty times as high as during the other 6.
 	// The busiest second therefore has 20·8/(2·20 + 6) = 3.5 times the mean load. Poisson arrivals
 	// add about 2 % of noise at 2,000 records.
-	mean, peak := short.metricValue("broker.utilization{resource=network}"), short.metricValue("broker.utilization.peak{resource=network}")
+	mean := short.metricValue("broker.utilization{resource=network}")
+	peak := short.metricValue("broker.utilization.peak{resource=network}")
 	if ratio := peak / mean; !(ratio >= 3.2 && ratio <= 3.8) {
 		t.Errorf("the network is in use for %g of the time, and for %g of the busiest second", mean, peak)
 	}

@@ -19,7 +19,8 @@ type windowBounds struct {
 }
 
 func newWindowBounds(t *topology) windowBounds {
-	smallest, longest := unit.Bytes(math.MaxInt64), time.Duration(0)
+	smallest := unit.Bytes(math.MaxInt64)
+	longest := time.Duration(0)
 	for _, c := range t.clusters {
 		smallest = min(smallest, smallestWindow(t.spec, c.Windows()), smallestWindow(t.spec, c.DistantWindows()))
 	}
@@ -75,7 +76,8 @@ func (n *network) flowControlDelay(m *message, window int64) time.Duration {
 		b = m.from
 	}
 	// The round trips are independent, so their mean varies less than a single one.
-	count, median := (m.bytes-1)/window, n.medianDelay(m)
+	count := (m.bytes - 1) / window
+	median := n.medianDelay(m)
 	oneWay := median + time.Duration(float64(n.drawMessageDelay(m)-median)/math.Sqrt(float64(count)))
 	wait := n.roundTripTime(m, oneWay) - n.machines.host.Hardware(int(b)).NetworkBurst.TransferTime(unit.Bytes(window))
 	return time.Duration(count) * max(0, wait)
@@ -112,7 +114,8 @@ func (n *network) requestReadDelay(now sim.Time, m *message) time.Duration {
 		return 0
 	}
 	window := n.windowBytes(m)
-	wait, rtt := n.flowControlDelay(m, window), n.roundTripTime(m, n.medianDelay(m))
+	wait := n.flowControlDelay(m, window)
+	rtt := n.roundTripTime(m, n.medianDelay(m))
 	if float64(window) > fastConnectionRate/float64(time.Second)*float64(rtt) {
 		return wait
 	}

@@ -84,7 +84,8 @@ func (inj *injector) clusterStateForOperator(c *controllerQuorum) *operator.Clus
 		return m.controllers == c && m.replacedBroker >= 0 && s.BrokerStates[m.replacedBroker-c.firstBroker] == operator.Serving
 	})
 	for idInCluster, p := range c.partitions {
-		state, preferred := &inj.cluster.controlPlane.committedPartitionStates[p], c.stateMachine.PreferredReplica(kafka.PartitionID(idInCluster))
+		state := &inj.cluster.controlPlane.committedPartitionStates[p]
+		preferred := c.stateMachine.PreferredReplica(kafka.PartitionID(idInCluster))
 		if state.Leader == kafka.NoReplica {
 			s.OfflinePartitions++
 		} else if state.Leader != preferred && state.ISR.Has(preferred) && !state.IsReassigning() {
@@ -104,7 +105,8 @@ func (inj *injector) clusterStateForOperator(c *controllerQuorum) *operator.Clus
 func (inj *injector) addStrimziChecks(s *operator.ClusterState, c *controllerQuorum) {
 	s.RestartBlockedPerBroker = make([]bool, c.brokerCount())
 	for _, p := range c.partitions {
-		state, minISR := &inj.cluster.controlPlane.committedPartitionStates[p], inj.cluster.controlPlane.minISRByTopic[inj.topology.partitions[p].topicIndex]
+		state := &inj.cluster.controlPlane.committedPartitionStates[p]
+		minISR := inj.cluster.controlPlane.minISRByTopic[inj.topology.partitions[p].topicIndex]
 		replicas := len(inj.cluster.replicaAssignments[p]) - state.AbsentReplicas.Len()
 		for i, broker := range inj.cluster.replicaAssignments[p] {
 			r := kafka.ReplicaIndex(i)

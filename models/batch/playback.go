@@ -57,7 +57,9 @@ func (r *Runner) RecordScene(ctx context.Context, runIndex int, names *scenario.
 func (s *sceneRecorder) runAndSample(ctx context.Context) {
 	w := s.world
 	s.addPartitions()
-	next, seen, extraSamples := time.Duration(0), 0, 0
+	next := time.Duration(0)
+	seen := 0
+	extraSamples := 0
 	for n := 0; !w.runFinished && w.dispatchNextEvent(); n++ {
 		if n%eventsPerContextCheck == 0 && w.reportProgress(ctx) != nil {
 			return
@@ -99,7 +101,8 @@ func (s *sceneRecorder) sample(now sim.Time, at playback.Millis) {
 		e := &s.ProcessEvents[s.seenProcesses]
 		s.lastProcessKind[e.Node] = e.Kind
 	}
-	impaired, control := s.impairedNodes(), &s.world.cluster.controlPlane
+	impaired := s.impairedNodes()
+	control := &s.world.cluster.controlPlane
 	for n := range s.scene.Nodes {
 		node := &s.scene.Nodes[n]
 		node.State.Set(at, s.serverState(nodeID(n), impaired[int32(n)]))
@@ -113,7 +116,8 @@ func (s *sceneRecorder) sample(now sim.Time, at playback.Millis) {
 	s.sampleMembers(at, impaired)
 	for g := range s.scene.Groups {
 		present := s.world.cluster.presentGroup(g)
-		group, state := &s.scene.Groups[g], s.groupSnapshots[present].state
+		group := &s.scene.Groups[g]
+		state := s.groupSnapshots[present].state
 		lag, _ := s.world.cluster.currentLag(now, present)
 		group.Lag.Set(at, lag)
 		group.Rebalancing.SetFlag(at, slices.Contains([]groups.GroupState{groups.GroupPreparingRebalance, groups.GroupCompletingRebalance, groups.GroupAssigning, groups.GroupReconciling}, state))
@@ -123,7 +127,8 @@ func (s *sceneRecorder) sample(now sim.Time, at playback.Millis) {
 // impairedNodes returns the state of the nodes that a fault currently slows down or cuts off. Of a
 // network fault's two sides, it marks the first.
 func (s *sceneRecorder) impairedNodes() map[int32]int64 {
-	states, now := map[int32]int64{}, timeSinceScenarioStart(s.world.engine.Now())
+	states := map[int32]int64{}
+	now := timeSinceScenarioStart(s.world.engine.Now())
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		spec := &s.Spec.Faults[f.ScenarioFaultIndex]
@@ -151,11 +156,15 @@ func (s *sceneRecorder) serverState(n nodeID, stateIfRunning int64) int64 {
 }
 
 func (s *sceneRecorder) samplePartition(now sim.Time, at playback.Millis, id kafka.PartitionID) {
-	c, p := &s.world.cluster, &s.scene.Partitions[id]
-	image, health := &c.controlPlane.committedPartitionStates[id], &c.metrics.partitions[id]
+	c := &s.world.cluster
+	p := &s.scene.Partitions[id]
+	image := &c.controlPlane.committedPartitionStates[id]
+	health := &c.metrics.partitions[id]
 	leader, hasLeader := c.leaderOf(id)
 	for i := range p.Replicas {
-		rep, state, behind := &c.replicas[c.topology.partitions[id].firstReplica+i], int64(playback.InSync), int64(0)
+		rep := &c.replicas[c.topology.partitions[id].firstReplica+i]
+		state := int64(playback.InSync)
+		behind := int64(0)
 		switch {
 		case c.isPartitionNotYetCreated(id) || image.AbsentReplicas.Has(kafka.ReplicaIndex(i)):
 			state = playback.Unassigned
@@ -184,7 +193,8 @@ func (s *sceneRecorder) samplePartition(now sim.Time, at playback.Millis, id kaf
 func (s *sceneRecorder) sampleProducers(at playback.Millis) {
 	sums := make([]struct{ down, records, percent int64 }, len(s.Spec.Producers))
 	for i := range s.world.cluster.producers {
-		p, sum := &s.world.cluster.producers[i], &sums[s.world.topology.producers[i].specIndex]
+		p := &s.world.cluster.producers[i]
+		sum := &sums[s.world.topology.producers[i].specIndex]
 		if p.down && s.world.cluster.activeInstance(producerID(i)) == producerID(i) {
 			sum.down++
 			continue
@@ -208,7 +218,8 @@ func (s *sceneRecorder) sampleMembers(at playback.Millis, impaired map[int32]int
 		if c.consumers.groups[m.groupIndex].isAbsent {
 			continue
 		}
-		state, lag := impaired[int32(m.node)], int64(0)
+		state := impaired[int32(m.node)]
+		lag := int64(0)
 		switch last := s.lastProcessKind[int32(m.node)]; {
 		case m.down && (last == eventlog.Killed || last == eventlog.MachineLost):
 			state = playback.Down

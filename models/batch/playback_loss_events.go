@@ -39,7 +39,10 @@ func (l *lossRecorder) takeEvents() {
 	for _, e := range l.ConsumerPositionChanges {
 		events[e.Partition].positions = append(events[e.Partition].positions, e)
 	}
-	l.ReplicaRoleChanges, l.Truncations, l.RetentionDeletions, l.ConsumerPositionChanges = nil, nil, nil, nil
+	l.ReplicaRoleChanges = nil
+	l.Truncations = nil
+	l.RetentionDeletions = nil
+	l.ConsumerPositionChanges = nil
 }
 
 // eventTime returns the time of the event that lost the record of a range at the given offset, or 0 if there is none.

@@ -38,7 +38,8 @@ func (t *lossTally) add(p kafka.PartitionID, outcome eventlog.RecordOutcome, at 
 	t.addRounded(lossKey{playback.MillisOf(at), p, outcome}, int64(records))
 	for len(t.counts) > t.maxCounts {
 		finer := t.counts
-		t.counts, t.step = map[lossKey]int64{}, 2*t.step
+		t.counts = map[lossKey]int64{}
+		t.step = 2 * t.step
 		for key, n := range finer { // order: integers are added
 			t.addRounded(key, n)
 		}

@@ -52,7 +52,8 @@ func (l *lossRecorder) resetHistory(id batchID) { *slotOf(&l.batchHistories, id)
 //go:noinline
 func (l *lossRecorder) noteEntry(e *logEntry) {
 	h := &l.batchHistories[e.batch]
-	h.baseOffset, h.leaderEpoch = e.baseOffset, e.leaderEpoch
+	h.baseOffset = e.baseOffset
+	h.leaderEpoch = e.leaderEpoch
 }
 
 // noteGenerated keeps the creation time of a forwarded copy, which the simulation may change when it appends the copy.
@@ -64,7 +65,8 @@ func (l *lossRecorder) noteGenerated(id recordID, i producerID) {
 
 // noteLostCopy makes the loss of a record count at the time and in the partition of its forwarded copy.
 func (l *lossRecorder) noteLostCopy(id, lostCopy recordID) {
-	l.sourceOutcomes[lostCopy], l.outcomes[id] = append(l.sourceOutcomes[lostCopy], l.outcomes[id]), eventlog.OutcomeUndetermined
+	l.sourceOutcomes[lostCopy] = append(l.sourceOutcomes[lostCopy], l.outcomes[id])
+	l.outcomes[id] = eventlog.OutcomeUndetermined
 }
 
 // countDropped counts a range of records that never reached a batch.
@@ -88,7 +90,8 @@ func (l *lossRecorder) countRemaining() {
 // countBatch counts the records of a batch that the ledger has found to be lost.
 func (l *lossRecorder) countBatch(id batchID) {
 	c := &l.world.cluster
-	b, index := &c.batches[id], int32(0)
+	b := &c.batches[id]
+	index := int32(0)
 	if b.producer < 0 {
 		return
 	}
@@ -126,21 +129,25 @@ type lostRange struct {
 // were written after their event are counted in batches of the mean size, at interpolated times.
 func (l *lossRecorder) countRange(r *lostRange) {
 	l.takeEvents()
-	b, offset := r.batch, int64(r.history.baseOffset)+int64(r.indexInBatch)
+	b := r.batch
+	offset := int64(r.history.baseOffset) + int64(r.indexInBatch)
 	if b.mergedCount == 0 {
 		at := max(l.eventTime(r, offset), timeSinceScenarioStart(r.created.last), r.history.completedAt)
 		l.tally.add(b.partition, r.outcome, at, r.created.count)
 		return
 	}
-	appended, index := evenTimes{b.firstAppendAt, b.lastAppendAt, b.recordCount}, r.indexInBatch
+	appended := evenTimes{b.firstAppendAt, b.lastAppendAt, b.recordCount}
+	index := r.indexInBatch
 	for end := offset + int64(r.created.count); offset < end; {
-		at, to := l.eventTime(r, offset), l.eventsByPartition[b.partition].nextBoundary(offset, end)
+		at := l.eventTime(r, offset)
+		to := l.eventsByPartition[b.partition].nextBoundary(offset, end)
 		for offset < to {
 			n := int32(to - offset)
 			if at < timeSinceScenarioStart(b.lastAppendAt) {
 				n = min(n, max(1, b.recordCount/b.mergedCount))
 			}
-			offset, index = offset+int64(n), index+n
+			offset += int64(n)
+			index += n
 			l.tally.add(b.partition, r.outcome, max(at, timeSinceScenarioStart(appended.at(index-1))), n)
 		}
 	}

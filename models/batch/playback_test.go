@@ -95,7 +95,8 @@ func TestSceneLosesARecordWithItsForwardedCopy(t *testing.T) {
 		faultsYAML:    "  - {at: 6 s, kind: disk_loss, target: broker 2, duration: 1 s}\n",
 	}
 	rep, scene := s.newRunner(t).recordScene()
-	want, lost := runResult{t, rep}.metricValue("records.lost.acked"), scene.Partitions[1].Lost
+	want := runResult{t, rep}.metricValue("records.lost.acked")
+	lost := scene.Partitions[1].Lost
 	if want == 0 || float64(lost.Last()) != want || lost[0].At != 6000 || len(scene.Partitions[0].Lost) > 0 {
 		t.Errorf("the run loses %v records, and the partitions %v and %v", want, scene.Partitions[0].Lost, lost)
 	}

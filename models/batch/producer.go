@@ -255,15 +255,22 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 		cl.logBatchCreated(id)
 		g := &cl.cluster.batches[id]
 		g.firstRecord = -1
-		g.producer, g.partition, g.offsetCommitIndex, g.txnEpoch = i, p.firstPartition+kafka.PartitionID(b.Partition), -1, p.txnProgress.producerEpoch
-		p.batchIDs[local], cl.cluster.writes.partitions[g.partition].latestWriter = id, i
+		g.producer = i
+		g.partition = p.firstPartition + kafka.PartitionID(b.Partition)
+		g.offsetCommitIndex = -1
+		g.txnEpoch = p.txnProgress.producerEpoch
+		p.batchIDs[local] = id
+		cl.cluster.writes.partitions[g.partition].latestWriter = i
 	}
 	g := &cl.cluster.batches[id]
 	if b.FirstRecordID != producer.NoRecord { // The client has no IDs for the ranges that it draws.
 		g.firstRecord = recordID(b.FirstRecordID)
 	}
-	g.recordCount, g.bytes = b.RecordCount, int32(b.Bytes)
-	g.baseSequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
+	g.recordCount = b.RecordCount
+	g.bytes = int32(b.Bytes)
+	g.baseSequence = b.BaseSequence
+	g.producerEpoch = b.ProducerEpoch
+	g.kafkaProducerID = b.ProducerID
 	return id
 }
 
@@ -277,9 +284,15 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 		g := cl.globalBatchID(i, local)
 		b := &cl.cluster.batches[g]
 		q := appendZero(&cl.net.messages[id].partitions)
-		q.partition, q.batch, q.clientBatchID, q.baseSequence, q.kafkaProducerID = b.partition, g, int32(local), -1, -1
+		q.partition = b.partition
+		q.batch = g
+		q.clientBatchID = int32(local)
+		q.baseSequence = -1
+		q.kafkaProducerID = -1
 		if p.config.Idempotence {
-			q.baseSequence, q.kafkaProducerID, q.producerEpoch = b.baseSequence, b.kafkaProducerID, b.producerEpoch
+			q.baseSequence = b.baseSequence
+			q.kafkaProducerID = b.kafkaProducerID
+			q.producerEpoch = b.producerEpoch
 		}
 		b.lastError = producer.ProduceOK
 		p.relay.countRequests(g, 1)
@@ -315,7 +328,8 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 		q := &m.partitions[k]
 		r := producer.BatchResult{Error: producer.ProduceError(q.errorCode), Offset: q.fromOffset, CurrentLeader: kafka.NoBroker}
 		if r.Error == producer.ProduceNotLeader {
-			r.CurrentLeader, r.CurrentLeaderEpoch = q.leader, q.leaderEpoch
+			r.CurrentLeader = q.leader
+			r.CurrentLeaderEpoch = q.leaderEpoch
 		}
 		b := &cl.cluster.batches[q.batch]
 		if r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.cluster.keepsRecordSizesOf(i) {
@@ -376,7 +390,10 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	cl.notifyBatchPublishers(now, g, e.Outcome)
 	switch e.Outcome { //nolint:exhaustive // other outcomes need no further handling
 	case producer.OutcomeSplit:
-		b.firstRecord, b.maxTimestamp, b.recordCount = -1, 0, 0 // Empty the original batch, because its records now belong to the smaller batches.
+		// Empty the original batch, because its records now belong to the smaller batches.
+		b.firstRecord = -1
+		b.maxTimestamp = 0
+		b.recordCount = 0
 	case producer.OutcomeCrashed:
 	default:
 		cl.endTxnIfFlushed(now, i)
@@ -447,7 +464,10 @@ func (cl *clients) onConnectFailed(now sim.Time, node, broker nodeID, attempt in
 // onConnected completes a producer's connection when the handshake response arrives.
 func (cl *clients) onConnected(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
-	node, broker, inc, attempt := m.to, m.from, m.fromIncarnation, m.requestNumber
+	node := m.to
+	broker := m.from
+	inc := m.fromIncarnation
+	attempt := m.requestNumber
 	cl.net.freeMessage(id)
 	i := cl.producerOf(node)
 	p := &cl.cluster.producers[i]
@@ -483,7 +503,8 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 	}
 	if inc != closedByBroker && cl.wouldMissDisconnect(i, broker) {
 		if p.config.Acks == scenario.AcksNone { // It has had no response, and has just been writing.
-			inc, last = closedByBroker, now
+			inc = closedByBroker
+			last = now
 			p.connectedIncarnationByBroker[broker] = inc
 		}
 		if p.rules.IdleTimeout == 0 {
@@ -577,11 +598,15 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 func (cl *clients) onBatchMoved(now sim.Time, i producerID, local producer.BatchID) {
 	p, id := &cl.cluster.producers[i], cl.globalBatchID(i, local)
 	b := &cl.cluster.batches[id]
-	from, to := b.partition, p.firstPartition+kafka.PartitionID(p.stateMachine.Batch(local).Partition)
+	from := b.partition
+	to := p.firstPartition + kafka.PartitionID(p.stateMachine.Batch(local).Partition)
 	cl.cluster.removeUnackedRecords(now, from, int64(b.recordCount), noBatch)
 	if to != from {
-		b.partition, b.newestLeaderEpoch = to, -1 // Each partition has its own epochs.
-		cl.cluster.metrics.partitions[from].hasMovedBatches, cl.cluster.metrics.partitions[to].hasMovedBatches = true, true
+		// Each partition has its own epochs.
+		b.partition = to
+		b.newestLeaderEpoch = -1
+		cl.cluster.metrics.partitions[from].hasMovedBatches = true
+		cl.cluster.metrics.partitions[to].hasMovedBatches = true
 	}
 	cl.cluster.writes.partitions[b.partition].latestWriter = i
 	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
@@ -592,6 +617,7 @@ func (cl *clients) onBatchSplit(now sim.Time, i producerID, local producer.Batch
 	g := cl.globalBatchID(i, local)
 	b := &cl.cluster.batches[g]
 	last := &cl.cluster.records[cl.cluster.producers[i].stateMachine.Batch(local).LastRecordID]
-	last.nextInBatch, b.maxTimestamp = -1, last.last
+	last.nextInBatch = -1
+	b.maxTimestamp = last.last
 	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
 }

@@ -96,7 +96,8 @@ func partitionsWrittenAtOnce(spec *scenario.Spec, p *scenario.Producer) int {
 
 // startLoad schedules the first record of a producer instance.
 func (cl *clients) startLoad(i producerID) {
-	info, p := &cl.topology.producers[i], &cl.cluster.producers[i]
+	info := &cl.topology.producers[i]
+	p := &cl.cluster.producers[i]
 	if info.specIndex >= cl.topology.scenarioProducerCount || cl.preparedScenario.recordsPerRange[info.specIndex] == 1 {
 		if info.writerIndex == info.specIndex { // A standby writer gets its records from the primary one.
 			cl.scheduleNextRecord(i)
@@ -129,7 +130,8 @@ func (p *producerState) drawsRanges() bool { return p.load.share > 0 }
 // applyLoadShare passes the rate of an instance, and its division among the known partitions, to its client.
 func (cl *clients) applyLoadShare(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	share, fractions := p.load.share, []float64{1}
+	share := p.load.share
+	fractions := []float64{1}
 	if p.load.isRedirected || cl.cluster.activeInstance(i) != i {
 		share = 0
 	}
@@ -164,7 +166,8 @@ func (cl *clients) redirectLoad(now sim.Time, i producerID) {
 	info := &cl.topology.producers[i]
 	first := i - producerID(info.instanceIndex)
 	instances := cl.cluster.producers[first:][:cl.topology.spec.Producers[info.specIndex].Instances]
-	running, redirected := 0.0, 0.0
+	running := 0.0
+	redirected := 0.0
 	for k := range instances {
 		if !instances[k].down {
 			running++
@@ -217,11 +220,13 @@ func (cl *clients) onBatchOpened(now sim.Time, i producerID, local producer.Batc
 
 // onRangeCreated stores the records that an instance has drawn.
 func (cl *clients) onRangeCreated(now sim.Time, i producerID, e *producer.Effect) {
-	c, times := cl.cluster, evenTimes{e.Records.FirstAt, e.Records.LastAt, int32(e.Records.Count)}
+	c := cl.cluster
+	times := evenTimes{e.Records.FirstAt, e.Records.LastAt, int32(e.Records.Count)}
 	p, id := &c.producers[i], c.generateRecords(i, times)
 	switch {
 	case e.Batch != producer.NoBatch:
-		b, unacked := &c.batches[cl.globalBatchID(i, e.Batch)], e.Records.Count
+		b := &c.batches[cl.globalBatchID(i, e.Batch)]
+		unacked := e.Records.Count
 		link := &b.firstRecord
 		for *link >= 0 {
 			link = &c.records[*link].nextInBatch

@@ -106,7 +106,8 @@ func TestRangesAgreeWithSingleRecords(t *testing.T) {
 }
 
 func sampleVariance(values []float64) float64 {
-	mean, sum := average(values), 0.0
+	mean := average(values)
+	sum := 0.0
 	for _, v := range values {
 		sum += (v - mean) * (v - mean)
 	}

@@ -66,7 +66,8 @@ func clientConfigOf(spec *scenario.Producer) scenario.ProducerConfig {
 
 // addToOutbox stores a new record, and passes it on at once unless others are ahead of it.
 func (cl *clients) addToOutbox(now sim.Time, i producerID, r producer.Record) {
-	p, id := &cl.cluster.producers[i], recordID(r.ID)
+	p := &cl.cluster.producers[i]
+	id := recordID(r.ID)
 	cl.cluster.outboxEntries = storeAt(cl.cluster.outboxEntries, id, outboxEntry{size: r.Size, partition: r.Partition})
 	if p.down || len(p.relay.queue) > 0 || p.stateMachine.WaitingRecordCount() > 0 {
 		p.relay.queue = append(p.relay.queue, id)
@@ -108,7 +109,8 @@ func (r *relay) hasRecords() bool { return r != nil && len(r.queue)+len(r.failed
 
 // onRelayDue passes stored records to the client until its buffer is full.
 func (cl *clients) onRelayDue(now sim.Time, i producerID) {
-	c, p := cl.cluster, &cl.cluster.producers[i]
+	c := cl.cluster
+	p := &cl.cluster.producers[i]
 	r := p.relay
 	if now != r.wakeAt {
 		return
@@ -116,7 +118,10 @@ func (cl *clients) onRelayDue(now sim.Time, i producerID) {
 	var stalls []kafka.PartitionID
 	if now >= r.retryAt && len(r.failed) > 0 {
 		slices.SortFunc(r.failed, func(a, b recordID) int { return cmp.Compare(c.records[a].number, c.records[b].number) })
-		r.queue, r.failed, stalls, r.stalls = append(r.failed, r.queue...), nil, r.stalls, nil
+		r.queue = append(r.failed, r.queue...)
+		r.failed = nil
+		stalls = r.stalls
+		r.stalls = nil
 	}
 	for len(r.queue) > 0 && p.canRelay() {
 		id := r.queue[0]
@@ -226,7 +231,8 @@ func (c *cluster) returnRecords(b *batchState, isSelected func(recordID) bool) {
 // returnAllButOversized gives up the records of a rejected batch that exceed max.message.bytes on their own.
 func (c *cluster) returnAllButOversized(b *batchState) {
 	index := c.producers[b.producer].topicIndex
-	topic, spec := c.topology.spec.Topics[index], &c.topology.spec.Producers[c.topology.producers[b.producer].specIndex]
+	topic := c.topology.spec.Topics[index]
+	spec := &c.topology.spec.Producers[c.topology.producers[b.producer].specIndex]
 	topic.Config = c.topicConfig[index]
 	c.returnRecords(b, func(id recordID) bool { return !topic.IsRecordTooLarge(spec, c.outboxEntries[id].size) })
 }
@@ -234,10 +240,12 @@ func (c *cluster) returnAllButOversized(b *batchState) {
 // returnCopies puts a copy of each record of a batch into the outbox.
 func (c *cluster) returnCopies(now sim.Time, batch batchID) {
 	b := &c.batches[batch]
-	i, r := b.producer, c.producers[b.producer].relay
+	i := b.producer
+	r := c.producers[b.producer].relay
 	for source := b.firstRecord; source >= 0; source = c.records[source].nextInBatch {
 		c.addCopy(i, &polledRecord{record: source, batch: batch}, duplicateCause{mishap{way.RelayedAgain, now}, noGroup})
-		id, entry := c.allocateRecords(i, c.records[source].evenTimes, c.records[source].number), c.outboxEntries[source]
+		id := c.allocateRecords(i, c.records[source].evenTimes, c.records[source].number)
+		entry := c.outboxEntries[source]
 		if c.compaction != nil {
 			c.compaction.keyByRecord = storeAt(c.compaction.keyByRecord, id, c.compaction.keyByRecord[source])
 		}
@@ -248,7 +256,8 @@ func (c *cluster) returnCopies(now sim.Time, batch batchID) {
 			c.recordSizes = storeAt(c.recordSizes, id, entry.size)
 		}
 		entry.wasAcked = entry.wasAcked || b.outcome == batchAcked
-		c.outboxEntries, r.failed = storeAt(c.outboxEntries, id, entry), append(r.failed, id)
+		c.outboxEntries = storeAt(c.outboxEntries, id, entry)
+		r.failed = append(r.failed, id)
 	}
 }
 
@@ -302,11 +311,13 @@ func (cl *clients) handOverOutboxes(now sim.Time, i producerID) {
 func (cl *clients) handOverOutbox(now sim.Time, from producerID, next func() producerID) {
 	r := cl.cluster.producers[from].relay
 	records := append(r.failed, r.queue...) //nolint:gocritic // both slices are emptied
-	r.failed, r.queue = nil, nil
+	r.failed = nil
+	r.queue = nil
 	for _, id := range records {
 		i := next()
 		to := cl.cluster.producers[i].relay
-		to.failed, to.retryAt = append(to.failed, id), now
+		to.failed = append(to.failed, id)
+		to.retryAt = now
 		cl.wakeRelay(now, i)
 	}
 }
@@ -322,11 +333,13 @@ func (w *world) settleOutboxes(counts []outcomeCounts) {
 	c := &w.cluster
 	isCopy := func(id recordID) bool { return c.lineage.linkOf(id).source != noRecord }
 	for i := range c.producers {
-		p, own := &c.producers[i], &counts[w.topology.producers[i].specIndex]
+		p := &c.producers[i]
+		own := &counts[w.topology.producers[i].specIndex]
 		if p.relay == nil {
 			continue
 		}
-		own.ackedRecords, own.failedButWrittenRecords = own.ackedRecords-p.relay.ackedAgain, 0
+		own.ackedRecords -= p.relay.ackedAgain
+		own.failedButWrittenRecords = 0
 		if p.stateMachine.WaitingRecordCount() > 0 && isCopy(p.relay.latest) {
 			own.recordsByOutcome[eventlog.InFlight]--
 		}

@@ -35,9 +35,11 @@ func (cl *clients) Publish(now sim.Time, p services.PublishedRecord) int32 {
 	pub := &cl.servicePublishers[p.ServiceIndex]
 	i := cl.cluster.activeInstance(pub.firstProducer + producerID(p.InstanceIndex))
 	s := &cl.cluster.producers[i]
-	sizes, random := &s.recordSizeSampler, &s.recordSizeRNG
+	sizes := &s.recordSizeSampler
+	random := &s.recordSizeRNG
 	if p.RequestSourceIndex >= 0 {
-		sizes, random = &cl.callerRecordSizes[p.RequestSourceIndex].sizes, &cl.callerRecordSizes[p.RequestSourceIndex].random
+		sizes = &cl.callerRecordSizes[p.RequestSourceIndex].sizes
+		random = &cl.callerRecordSizes[p.RequestSourceIndex].random
 	}
 	if p.IsShadow { // No user waits for this record, so it does not count in view.age.
 		p.RequestStart = 0

@@ -129,7 +129,8 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 			cl.retryEndTransaction(now, i)
 			return
 		}
-		at, p.txnProgress.producerEpoch = answered, t.producerEpoch
+		at = answered
+		p.txnProgress.producerEpoch = t.producerEpoch
 	}
 	p.txnProgress.stage = txnEnded
 	p.relay.confirmBatches()
@@ -181,7 +182,8 @@ func (cl *clients) recoverFromTxnAbort(now sim.Time, i producerID) {
 	cl.cluster.producers[i].stateMachine.OnTransactionAborted()
 	cl.cluster.rewindRelay(now, i)
 	s := &cl.cluster.producers[i].txnProgress
-	s.stage, s.producerEpoch = txnEnded, cl.cluster.transactions.byProducer[i].producerEpoch
+	s.stage = txnEnded
+	s.producerEpoch = cl.cluster.transactions.byProducer[i].producerEpoch
 	cl.engine.Schedule(now, evTxnCommitted, cl.producerNode(i), s.generation)
 }
 
@@ -204,7 +206,10 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int
 	if p.down || p.txnProgress.generation != generation {
 		return
 	}
-	p.txnProgress.stage, p.txnProgress.isOpen, p.txnProgress.hasSentOffsets, p.txnProgress.hasFailedBatch = txnWriting, false, false, false
+	p.txnProgress.stage = txnWriting
+	p.txnProgress.isOpen = false
+	p.txnProgress.hasSentOffsets = false
+	p.txnProgress.hasFailedBatch = false
 	held := p.txnProgress.heldRecords
 	p.txnProgress.heldRecords = nil
 	for _, r := range held {
@@ -236,7 +241,9 @@ func (cl *clients) discardTxnOnCrash(now sim.Time, i producerID) {
 // abortConsumerTxn aborts the transaction of an exactly-once consumer that cannot commit. The
 // consumer restarts from the committed offsets.
 func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
-	p, how := &cl.cluster.producers[i], way.Rebalance // The group coordinator has rejected the transaction's offsets.
+	// The group coordinator has rejected the transaction's offsets.
+	p := &cl.cluster.producers[i]
+	how := way.Rebalance
 	if cl.isProducerFenced(i) {
 		how = way.TransactionTimeout
 	}

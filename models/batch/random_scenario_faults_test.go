@@ -32,14 +32,16 @@ func (s *scenarioGenerator) randomDurationEntry(duration string) string {
 // writeBrokerFault writes a random fault that targets brokers.
 func (s *scenarioGenerator) writeBrokerFault(at, duration string) {
 	kind := s.pickRandom("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "slow_disk", "rack_loss", "rolling_restart")
-	target, extra := s.randomBrokerTarget(), ""
+	target := s.randomBrokerTarget()
+	extra := ""
 	switch kind {
 	case "slow_disk":
 		extra = ", factor: " + s.pickRandom("3", "50")
 	case "rack_loss":
 		target = fmt.Sprintf("rack %d", 1+s.IntN(s.rackCount))
 	case "rolling_restart":
-		target, extra = "each", ", pause: "+s.pickRandom("0 s", "1 s", "10 s")
+		target = "each"
+		extra = ", pause: " + s.pickRandom("0 s", "1 s", "10 s")
 	case "machine_loss":
 		if s.withProbability(0.2) {
 			target = s.randomControllerTarget()
@@ -106,7 +108,8 @@ func (s *scenarioGenerator) randomNetworkFaultSides() (text string, ok bool) {
 		}
 	}
 	if len(sides[0]) == 0 || len(sides[1]) == 0 {
-		sides[0], sides[1] = all[:1], all[1:]
+		sides[0] = all[:1]
+		sides[1] = all[1:]
 	}
 	return fmt.Sprintf("[[%s], [%s]]", strings.Join(sides[0], ", "), strings.Join(sides[1], ", ")), len(sides[1]) > 0
 }

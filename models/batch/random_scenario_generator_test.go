@@ -265,11 +265,13 @@ func (s *scenarioGenerator) randomReplicaAssignment(partitions, rf int) string {
 
 // writeTopic writes topic number i with random settings.
 func (s *scenarioGenerator) writeTopic(i int) {
-	partitions, rf := 1+s.IntN(8), 1+s.IntN(min(3, s.brokerCount))
+	partitions := 1 + s.IntN(8)
+	rf := 1 + s.IntN(min(3, s.brokerCount))
 	if s.brokerCount >= 3 && s.withProbability(0.5) {
 		rf = 3
 	}
-	s.partitionCounts, s.replicationFactors = append(s.partitionCounts, partitions), append(s.replicationFactors, rf)
+	s.partitionCounts = append(s.partitionCounts, partitions)
+	s.replicationFactors = append(s.replicationFactors, rf)
 	c := &configBuilder{generator: s}
 	c.maybeSet(0.7, "min.insync.replicas", "1", "2", "2", "3")
 	c.maybeSet(0.5, "unclean.leader.election.enable", "true", "false")
@@ -378,12 +380,14 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 		names[k] = fmt.Sprintf("t%d", t)
 	}
 	members := 1 + s.IntN(4)
-	s.groupIndexes, s.memberCountByGroup = append(s.groupIndexes, i), append(s.memberCountByGroup, members)
+	s.groupIndexes = append(s.groupIndexes, i)
+	s.memberCountByGroup = append(s.memberCountByGroup, members)
 	java := s.withProbability(0.6)
 	s.writeLine("  - group: g%d", i)
 	s.writeLine("    topics: [%s]", strings.Join(names, ", "))
 	s.writeLine("    members: %d", members)
-	protocol, usesConsumerProtocol := s.pickRandom("eager", "cooperative"), s.consumerProtocolGenerator != nil && s.consumerProtocolGenerator.withProbability(0.7)
+	protocol := s.pickRandom("eager", "cooperative")
+	usesConsumerProtocol := s.consumerProtocolGenerator != nil && s.consumerProtocolGenerator.withProbability(0.7)
 	if usesConsumerProtocol {
 		protocol = "consumer"
 	}

@@ -109,7 +109,9 @@ func (r *eventLogRecorder) begin(w *world) {
 	r.world = w
 	p := w.topology
 	reportedSpec := *p.spec
-	reportedSpec.Topics, reportedSpec.Groups = p.originalSpec.Topics, p.specWithStandbyGroups.Groups // Leave out the generated retry topics.
+	// Leave out the generated retry topics.
+	reportedSpec.Topics = p.originalSpec.Topics
+	reportedSpec.Groups = p.specWithStandbyGroups.Groups
 	// Map each retry topic to the first topic that its consumer group reads. The retry topic copies
 	// that topic's settings, so reports refer to that topic instead.
 	source := make([]*scenario.Topic, len(p.topics))
@@ -121,7 +123,8 @@ func (r *eventLogRecorder) begin(w *world) {
 			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
 		}
 	}
-	r.Spec, r.RunIndex = &reportedSpec, w.runIndex
+	r.Spec = &reportedSpec
+	r.RunIndex = w.runIndex
 	r.Entities = p.serverNames
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topicIndex]
@@ -188,7 +191,9 @@ func (r *eventLogRecorder) finish() {
 func (r *eventLogRecorder) markDuplicateProcessing() {
 	slices.SortStableFunc(r.ProcessedRecords, func(a, b eventlog.ProcessedRecord) int { return cmp.Compare(a.At, b.At) })
 	// A group's bit identifies it only within a topic, so the records that are in several need a map.
-	done, doneWithCopies, hasCopy := make([]uint32, len(r.Records)), map[groupRecordKey]bool{}, make([]bool, len(r.Records))
+	done := make([]uint32, len(r.Records))
+	doneWithCopies := map[groupRecordKey]bool{}
+	hasCopy := make([]bool, len(r.Records))
 	for i := range r.Records {
 		if x := &r.Records[i]; x.IsCopy {
 			hasCopy[x.SourceID] = true
@@ -202,14 +207,16 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 		switch {
 		case r.world.topology.isRetryTopic(r.world.topology.partitions[x.Partition].topicIndex): // Its source has an entry too.
 		case hasCopy[key.record]:
-			x.IsDuplicate, doneWithCopies[key] = doneWithCopies[key], true
+			x.IsDuplicate = doneWithCopies[key]
+			doneWithCopies[key] = true
 		default:
 			x.IsDuplicate = done[x.Record]>>g.processedByBitIndex&1 != 0
 			done[x.Record] |= 1 << g.processedByBitIndex
 		}
 		switch {
 		case !x.IsDuplicate && x.Way != way.None:
-			displaced[key], x.Way = x.Way, way.None
+			displaced[key] = x.Way
+			x.Way = way.None
 		case x.IsDuplicate && x.Way == way.None:
 			x.Way = displaced[key]
 		}
@@ -350,7 +357,8 @@ func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *pol
 		})
 	}
 	f := &r.ProcessingFailures[at]
-	f.LastAttemptAt, f.Member = timeSinceScenarioStart(now), int32(i)
+	f.LastAttemptAt = timeSinceScenarioStart(now)
+	f.Member = int32(i)
 	f.Attempts++
 }
 

@@ -73,14 +73,16 @@ func (r *eventLogRecorder) forgetBatch(id batchID) {
 }
 
 func (r *eventLogRecorder) addBatch(id batchID) {
-	r.batchIndexes[id], r.Batches = int32(len(r.Batches)), append(r.Batches, eventlog.Batch{})
+	r.batchIndexes[id] = int32(len(r.Batches))
+	r.Batches = append(r.Batches, eventlog.Batch{})
 }
 
 // updateBatch copies the state of a batch to the event log. That of a merged batch applies to the batches
 // from which its records came.
 func (r *eventLogRecorder) updateBatch(id batchID) {
 	c := &r.world.cluster
-	b, index := &c.batches[id], int32(0)
+	b := &c.batches[id]
+	index := int32(0)
 	if b.mergedCount == 0 {
 		r.Batches[r.batchIndexes[id]] = eventlog.Batch{
 			FirstRecordID: eventlog.NoIndex, RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
@@ -93,12 +95,15 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 		for _, entry := range r.entriesOf(x) {
 			record := &r.Records[entry]
 			if b.mergedCount == 0 {
-				record.Batch, record.IndexInBatch, index = r.batchIndexes[id], index, index+record.Count
+				record.Batch = r.batchIndexes[id]
+				record.IndexInBatch = index
+				index += record.Count
 			}
 			original := &r.Batches[record.Batch]
 			if record.IndexInBatch == 0 {
 				original.FirstRecordID = entry
-				original.OccurrencesInFinalLog, original.DeletedByRetention = int32(b.occurrencesInFinalLog), b.deletedByRetention
+				original.OccurrencesInFinalLog = int32(b.occurrencesInFinalLog)
+				original.DeletedByRetention = b.deletedByRetention
 			}
 		}
 	}
@@ -125,7 +130,8 @@ func (r *eventLogRecorder) setEntries(id recordID, entries ...int32) {
 }
 
 func (r *eventLogRecorder) addEntry(x eventlog.Record, nextPart int32) int32 {
-	r.Records, r.nextPart = append(r.Records, x), append(r.nextPart, nextPart)
+	r.Records = append(r.Records, x)
+	r.nextPart = append(r.nextPart, nextPart)
 	return int32(len(r.Records) - 1)
 }
 
@@ -151,7 +157,8 @@ func (r *eventLogRecorder) joinEntries(into, id recordID) {
 }
 
 func (r *eventLogRecorder) splitEntries(head, tail recordID, n int32) {
-	entries, k := r.entriesOf(head), 0
+	entries := r.entriesOf(head)
+	k := 0
 	for ; n >= r.Records[entries[k]].Count; k++ {
 		n -= r.Records[entries[k]].Count
 	}
@@ -171,7 +178,8 @@ func (r *eventLogRecorder) splitEntries(head, tail recordID, n int32) {
 // setOutcome records the final outcome of a range of records.
 func (r *eventLogRecorder) setOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
 	for _, entry := range r.entriesOf(id) {
-		r.Records[entry].Outcome, r.Records[entry].Way = outcome, how
+		r.Records[entry].Outcome = outcome
+		r.Records[entry].Way = how
 	}
 }
 
@@ -181,7 +189,9 @@ func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, 
 	x := eventlog.ProcessedRecord{Member: int32(r.world.memberOf(m.node)), Partition: int32(r.world.cluster.batches[p.batch].partition), Way: duplicate}
 	for _, entry := range r.entriesOf(p.record) {
 		n := r.Records[entry].Count
-		x.Series, x.Record, x.Offset = seriesOf(times.tail(done).head(n)), entry, int64(p.offset)+int64(done)
+		x.Series = seriesOf(times.tail(done).head(n))
+		x.Record = entry
+		x.Offset = int64(p.offset) + int64(done)
 		done += n
 		if r.reserveEventCapacity() {
 			r.ProcessedRecords = append(r.ProcessedRecords, x)
@@ -194,7 +204,8 @@ func (r *eventLogRecorder) linkCopies() {
 	for id, link := range r.world.cluster.lineage.links {
 		if link.source != noRecord && id < len(r.entryByRange) { // The recorder of a scene logs no records.
 			x := &r.Records[r.entryByRange[id]]
-			x.IsCopy, x.SourceID = true, r.entryByRange[link.source]
+			x.IsCopy = true
+			x.SourceID = r.entryByRange[link.source]
 		}
 	}
 }
@@ -206,7 +217,8 @@ func (r *eventLogRecorder) splitProcessedRecords() {
 		if n := r.Records[x.Record].Count; n < x.Count {
 			rest := *x
 			x.Series, rest.Series = splitSeries(x.Series, n)
-			rest.Record, rest.Offset = r.nextPart[x.Record], x.Offset+int64(n)
+			rest.Record = r.nextPart[x.Record]
+			rest.Offset = x.Offset + int64(n)
 			r.ProcessedRecords = append(r.ProcessedRecords, rest)
 		}
 	}
@@ -218,7 +230,8 @@ func (r *eventLogRecorder) renumberRecords() {
 	records := make([]eventlog.Record, 0, len(r.Records))
 	for first := range int32(len(r.Records)) { // The first part of an entry is older than its other parts.
 		for entry := first; entry != eventlog.NoIndex && newIDs[entry] == eventlog.NoIndex; entry = r.nextPart[entry] {
-			newIDs[entry], records = int32(len(records)), append(records, r.Records[entry])
+			newIDs[entry] = int32(len(records))
+			records = append(records, r.Records[entry])
 		}
 	}
 	r.Records = records

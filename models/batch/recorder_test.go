@@ -93,7 +93,8 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 	if fences != want {
 		t.Errorf("the story has %d fencings, the result %d", fences, want)
 	}
-	clean, unclean := 0, 0
+	clean := 0
+	unclean := 0
 	for i := range eventLog.PartitionChanges {
 		if e := &eventLog.PartitionChanges[i]; !eventLog.Partitions[e.Partition].IsInternalTopic {
 			switch e.ElectionKind {
@@ -128,7 +129,8 @@ func checkLeaderAppendsAreLogged(t *testing.T, eventLog *eventlog.Log) {
 }
 
 func TestRecordingStopsWhenTheEventLogIsFull(t *testing.T) {
-	r, rec := testScenario{duration: "60 s", producersYAML: evenRateProducer}.newRunner(t), newEventLogRecorder()
+	r := testScenario{duration: "60 s", producersYAML: evenRateProducer}.newRunner(t)
+	rec := newEventLogRecorder()
 	rec.maxEntries = 1000
 	_, err := r.runner.run(t.Context(), 0, recorderHooks{recorder: rec, trafficRecorder: rec})
 	if !errors.Is(err, ErrEventLogTooLarge) {

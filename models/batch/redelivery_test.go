@@ -16,7 +16,8 @@ func TestCrashSkipsRecordsOnlyIfCommittedBeforeProcessing(t *testing.T) {
 				", config: {session.timeout.ms: 6000, auto.commit.interval.ms: 100, max.poll.records: 100}}\n",
 			faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 		}.newRunner(t)
-		skipped, duplicated := 0.0, 0.0
+		skipped := 0.0
+		duplicated := 0.0
 		for i := range runCountForTestMode(10) {
 			o := s.run(i)
 			skipped += o.metricValue("records.lost.skipped")

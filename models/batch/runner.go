@@ -74,13 +74,16 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 		if p := recover(); p != nil {
 			w.invariantViolation = nil
 			w.failInvariant("panic: %v", bug.FromPanic(p))
-			out, err = result.Replication{}, w.invariantViolation
+			out = result.Replication{}
+			err = w.invariantViolation
 			*r = Runner{model: r.model} // Discard the simulation state, because the panic may have left it inconsistent.
 		}
 	}()
 	w.reset(r.model.prepared, index)
 	w.nextProgressAt = 0
-	w.partitionMeter, w.inFlightMeter, w.scraper = r.partitionMeter, r.inFlightMeter, r.scraper
+	w.partitionMeter = r.partitionMeter
+	w.inFlightMeter = r.inFlightMeter
+	w.scraper = r.scraper
 	w.throughputMeter = r.throughputMeter
 	w.cluster.keepWaits(r.keptWaits)
 	r.keptWaits = WaitSelection{}
@@ -144,7 +147,9 @@ func (w *world) reportProgress(ctx context.Context) error {
 // workOfRun returns the work of the most recent replication.
 func (r *Runner) workOfRun() work.Units {
 	w := &r.world
-	spec, perRange, now := w.topology.originalSpec, w.preparedScenario.recordsPerRange, w.engine.Now()
+	spec := w.topology.originalSpec
+	perRange := w.preparedScenario.recordsPerRange
+	now := w.engine.Now()
 	simulatedPart := min(1, float64(now)/float64(w.loadEndTime))
 	events := max(float64(r.EventCount()), simulatedPart*estimateKeyedBatchWork(spec, perRange))
 	return work.Units(events*workPerEvent(spec)) + work.Units(estimateWorkBesideEvents(spec, perRange, now.Sub(0)))

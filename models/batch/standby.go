@@ -89,7 +89,8 @@ func (c *cluster) membersOf(group int) []memberState {
 
 // canReadAllPartitions reports whether each partition of a group has a running consumer that has a position and can fetch.
 func (c *cluster) canReadAllPartitions(group int) bool {
-	g, info := &c.consumers.groups[group], &c.topology.groups[group]
+	g := &c.consumers.groups[group]
+	info := &c.topology.groups[group]
 	for k, x := range info.partitions[:info.nonRetryPartitionCount] {
 		canRead := func(m *memberState) bool {
 			at := m.ownedIndexByPartition[k]

@@ -90,7 +90,8 @@ func (c *cluster) newMirroredTopics(x *scenario.StandbyGroup) (all []mirroredTop
 		if by < 0 {
 			continue
 		}
-		maps, n := &c.consumers.groups[by].mirroredOffsets, t.topics[source].partitionCount
+		maps := &c.consumers.groups[by].mirroredOffsets
+		n := t.topics[source].partitionCount
 		if *maps == nil {
 			*maps = make([]offsetMap, len(t.groups[by].partitions))
 		}
@@ -110,7 +111,8 @@ func (c *cluster) newMirroredTopics(x *scenario.StandbyGroup) (all []mirroredTop
 // takeCheckpoints translates a group's committed offsets, and writes them to the standby, as far as that is due. A
 // translation never moves an offset backward (MirrorCheckpointTask.syncGroupOffset).
 func (c *cluster) takeCheckpoints(now sim.Time, x *groupFailover, m *mirroredTopic) {
-	g, standby := &c.consumers.groups[x.Group], &c.consumers.groups[x.Index]
+	g := &c.consumers.groups[x.Group]
+	standby := &c.consumers.groups[x.Index]
 	canRead := func(task *memberState) bool {
 		return c.isUpAndNotPaused(task.node) && c.canUseBroker(task.node, g.coordinator)
 	}
@@ -140,7 +142,8 @@ func (c *cluster) offsetsOnStandby(x *groupFailover, offsetOf func(m *mirroredTo
 	offsets := slices.Repeat([]kafka.Offset{-1}, len(c.topology.groups[x.Index].partitions))
 	for i := range x.mirroredTopics {
 		m := &x.mirroredTopics[i]
-		sources, targets := c.createdPartitionCountByTopic[m.source], c.createdPartitionCountByTopic[m.target]
+		sources := c.createdPartitionCountByTopic[m.source]
+		targets := c.createdPartitionCountByTopic[m.target]
 		first := c.topology.firstPartitionInGroup(x.Index, m.target)
 		for n := range max(sources, targets) {
 			offset := offsetOf(m, n%sources)

@@ -24,7 +24,8 @@ type groupFailover struct {
 
 func (c *cluster) newGroupFailover(x *scenario.StandbyGroup) groupFailover {
 	standby := &c.consumers.groups[x.Index]
-	standby.isAbsent, standby.isSuspended = true, true
+	standby.isAbsent = true
+	standby.isSuspended = true
 	return groupFailover{StandbyGroup: x, mirroredTopics: c.newMirroredTopics(x), downSince: sim.Never, resumedAt: sim.Never}
 }
 
@@ -67,7 +68,8 @@ func (c *cluster) presentReadersOf(topic *topicInfo) uint32 {
 
 // beginGroupFailover stops the members of a group, unless they are down already.
 func (inj *injector) beginGroupFailover(now sim.Time, fault int32, x *groupFailover) {
-	c, f := inj.cluster, &inj.topology.spec.Faults[fault]
+	c := inj.cluster
+	f := &inj.topology.spec.Faults[fault]
 	c.consumers.groups[x.Group].isSuspended = true
 	x.recovery = &tally.Recovery{
 		IsOfGroup: true, HasConsumers: true, FailedAt: timeSinceScenarioStart(min(now, x.downSince)), ConsumersResumeAt: scenario.Forever,
@@ -91,7 +93,8 @@ func (inj *injector) beginGroupFailover(now sim.Time, fault int32, x *groupFailo
 
 // endGroupFailover kills the members that are still closing, and starts those of the standby group.
 func (inj *injector) endGroupFailover(now sim.Time, fault int32, x *groupFailover) {
-	c, progress := inj.cluster, &inj.faults.progressByFault[fault]
+	c := inj.cluster
+	progress := &inj.faults.progressByFault[fault]
 	progress.ended = true
 	for _, n := range progress.affectedNodes {
 		inj.logInjectedFault(now, fault, n, false)
@@ -100,7 +103,8 @@ func (inj *injector) endGroupFailover(now sim.Time, fault int32, x *groupFailove
 		}
 	}
 	c.advanceGroupFailover(now, x)
-	x.resumedAt, c.consumers.groups[x.Index].isSuspended = now, false
+	x.resumedAt = now
+	c.consumers.groups[x.Index].isSuspended = false
 	inj.importOffsets(now, x)
 	if now < inj.loadEndTime {
 		c.measureRecoveryPointOfGroup(now, x)
@@ -112,7 +116,8 @@ func (inj *injector) endGroupFailover(now sim.Time, fault int32, x *groupFailove
 
 // importOffsets gives a standby group its first committed offsets.
 func (inj *injector) importOffsets(now sim.Time, x *groupFailover) {
-	g, info := &inj.cluster.consumers.groups[x.Index], &inj.topology.groups[x.Index]
+	g := &inj.cluster.consumers.groups[x.Index]
+	info := &inj.topology.groups[x.Index]
 	offsets := inj.cluster.syncedOffsets(x)
 	for k, subscribed := range info.partitions[:info.nonRetryPartitionCount] {
 		h := &g.positionHistories[k]
@@ -126,10 +131,12 @@ func (inj *injector) importOffsets(now sim.Time, x *groupFailover) {
 		}
 		if 0 <= offsets[k] && offsets[k] < g.processedOffsets[k] { // The records to be read again lag before the members have joined.
 			h.rewinds.add(h.switched, offsets[k], g.processedOffsets[k])
-			g.processedOffsets[k], g.waits.hasMixedWork = offsets[k], true
+			g.processedOffsets[k] = offsets[k]
+			g.waits.hasMixedWork = true
 		}
 	}
-	g.importedOffsets, g.waits.hasFailedOver = offsets, true
+	g.importedOffsets = offsets
+	g.waits.hasFailedOver = true
 	copy(g.committedOffsets, offsets)
 }
 
@@ -181,8 +188,10 @@ func (c *cluster) hasBroker(client nodeID) bool {
 
 // handOverToStandby makes the standby group measure the lag and the pause of a group that has no members left.
 func (c *cluster) handOverToStandby(x *groupFailover) {
-	g, standby := &c.consumers.groups[x.Group], &c.consumers.groups[x.Index]
-	g.isAbsent, standby.isAbsent = true, false
+	g := &c.consumers.groups[x.Group]
+	standby := &c.consumers.groups[x.Index]
+	g.isAbsent = true
+	standby.isAbsent = false
 	standby.waits.chargeAbsence(period{sim.Time(prologueDuration).Add(x.StopAt), c.engine.Now()})
 	for k := range g.consumptionStoppedAt {
 		g.consumptionStoppedAt[k] = sim.Never
@@ -190,7 +199,8 @@ func (c *cluster) handOverToStandby(x *groupFailover) {
 	for k, offset := range c.offsetsOnStandby(x, func(m *mirroredTopic, number int) kafka.Offset {
 		return m.offsets[number].targetOf(g.processedOffsets[m.firstInGroup+number])
 	}) {
-		standby.processedOffsets[k], standby.consumptionStoppedAt[k] = max(0, offset), sim.Time(prologueDuration).Add(x.StopAt)
+		standby.processedOffsets[k] = max(0, offset)
+		standby.consumptionStoppedAt[k] = sim.Time(prologueDuration).Add(x.StopAt)
 	}
 }
 

@@ -89,7 +89,9 @@ func (c *cluster) noteBatchForRouting(now sim.Time, b *batchState, outcome produ
 	if c.producers[b.producer].topicIndex != r.active.topic {
 		return
 	}
-	r.lastAckAt, r.silentSince, r.failedBeforeLastAck = now, sim.Never, c.failedRecords(r)
+	r.lastAckAt = now
+	r.silentSince = sim.Never
+	r.failedBeforeLastAck = c.failedRecords(r)
 	if o := r.openOutage(); o != nil {
 		o.ProducersResumeAt = timeSinceScenarioStart(now)
 	}
@@ -97,7 +99,8 @@ func (c *cluster) noteBatchForRouting(now sim.Time, b *batchState, outcome produ
 
 // advanceRouting moves a producer to the topic that its standby and the evacuations select.
 func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
-	c, primary := cl.cluster, r.destinations[0]
+	c := cl.cluster
+	primary := r.destinations[0]
 	hasWritable, hasUnwritable := c.writabilityOf(primary)
 	c.watchSilence(now, r, !hasWritable)
 	r.applyStandby(now, !hasUnwritable)
@@ -112,7 +115,8 @@ func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
 		o := &primaryOutage{tally.Recovery{
 			FailedAt: timeSinceScenarioStart(r.silentSince), ProducersResumeAt: scenario.Forever, ConsumersResumeAt: scenario.Forever,
 		}, primary.topic}
-		r.outages, c.failovers.recoveries = append(r.outages, o), append(c.failovers.recoveries, &o.Recovery)
+		r.outages = append(r.outages, o)
+		c.failovers.recoveries = append(c.failovers.recoveries, &o.Recovery)
 	}
 	i := slices.IndexFunc(r.destinations, func(d destination) bool { return d.topic == topic })
 	if isMoving && i >= 0 {
@@ -132,7 +136,8 @@ func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
 func (c *cluster) writabilityOf(d destination) (hasWritable, hasUnwritable bool) {
 	for p := range c.partitionsOf(d.topic) {
 		isWritable := !c.metrics.partitions[p].Unavailable && c.canUseLeader(c.producerNode(d.firstInstance), p)
-		hasWritable, hasUnwritable = hasWritable || isWritable, hasUnwritable || !isWritable
+		hasWritable = hasWritable || isWritable
+		hasUnwritable = hasUnwritable || !isWritable
 	}
 	return hasWritable, hasUnwritable
 }
@@ -140,11 +145,13 @@ func (c *cluster) writabilityOf(d destination) (hasWritable, hasUnwritable bool)
 // watchSilence starts or cancels the wait for an acknowledgement from the primary topic. A producer whose own processes have
 // crashed does not wait, and neither does an idle one whose latest records have succeeded.
 func (c *cluster) watchSilence(now sim.Time, r *producerRouting, isUnavailable bool) {
-	isRunning, isWaiting := false, false
+	isRunning := false
+	isWaiting := false
 	for k := range producerID(r.spec.Instances) {
 		if p := &c.producers[r.destinations[0].firstInstance+k]; !p.down {
 			buffered, _ := p.stateMachine.BufferUsage()
-			isRunning, isWaiting = true, isWaiting || buffered > 0 || p.stateMachine.HasWaitingRecords(now)
+			isRunning = true
+			isWaiting = isWaiting || buffered > 0 || p.stateMachine.HasWaitingRecords(now)
 		}
 	}
 	switch {
@@ -163,7 +170,8 @@ func (r *producerRouting) applyStandby(now sim.Time, isHealthy bool) {
 	switch standby := r.spec.Standby; {
 	case standby == nil:
 	case !r.isOnStandby:
-		r.isOnStandby, r.healthySince = r.silentSince != sim.Never && now.Sub(r.silentSince) >= standby.After, sim.Never
+		r.isOnStandby = r.silentSince != sim.Never && now.Sub(r.silentSince) >= standby.After
+		r.healthySince = sim.Never
 	case !isHealthy:
 		r.healthySince = sim.Never
 	default:
@@ -175,8 +183,10 @@ func (r *producerRouting) applyStandby(now sim.Time, isHealthy bool) {
 // moveProducer sends a producer's new records to another destination. If that ends an outage of the primary topic, it
 // measures the recovery point.
 func (cl *clients) moveProducer(now sim.Time, r *producerRouting, to destination) {
-	from, o := r.active, r.openOutage()
-	r.active, r.silentSince = to, sim.Never
+	from := r.active
+	o := r.openOutage()
+	r.active = to
+	r.silentSince = sim.Never
 	for k := range producerID(r.spec.Instances) {
 		if cl.cluster.producers[from.firstInstance+k].drawsRanges() {
 			cl.applyLoadShare(now, from.firstInstance+k)
@@ -216,7 +226,8 @@ func (cl *clients) moveOutboxes(now sim.Time, r *producerRouting) {
 	c := cl.cluster
 	for _, d := range r.destinations {
 		for k := producerID(0); d != r.active && int(k) < r.spec.Instances; k++ {
-			from, to := c.producers[d.firstInstance+k].relay, r.active.firstInstance+k
+			from := c.producers[d.firstInstance+k].relay
+			to := r.active.firstInstance + k
 			if !from.hasRecords() {
 				continue
 			}
@@ -257,15 +268,19 @@ func (c *cluster) recoveringGroupsOf(topic int) []topicSubscriber {
 // watchConsumers notes when the groups can process new records again after an outage. Those on the standby count, or if
 // it has none, those that wait for the primary topic.
 func (c *cluster) watchConsumers(now sim.Time, o *primaryOutage, primary int, isPrimaryWritable bool) {
-	readers, hasNewRecords := c.recoveringGroupsOf(o.topic), o.ProducersResumeAt != scenario.Forever
+	readers := c.recoveringGroupsOf(o.topic)
+	hasNewRecords := o.ProducersResumeAt != scenario.Forever
 	if len(readers) == 0 {
 		readers = c.recoveringGroupsOf(primary)
 		hasNewRecords = hasNewRecords && (isPrimaryWritable || len(readers) == 0)
 	}
-	before, canAllRead := o.ResumeAtByGroup, hasNewRecords
-	o.HasConsumers, o.ResumeAtByGroup = len(readers) > 0, map[int]time.Duration{}
+	before := o.ResumeAtByGroup
+	canAllRead := hasNewRecords
+	o.HasConsumers = len(readers) > 0
+	o.ResumeAtByGroup = map[int]time.Duration{}
 	for _, s := range readers {
-		group, at := c.topology.groups[s.groupIndex].scenarioIndex, scenario.Forever
+		group := c.topology.groups[s.groupIndex].scenarioIndex
+		at := scenario.Forever
 		if hasNewRecords && c.canReadAllPartitions(s.groupIndex) {
 			at = timeSinceScenarioStart(now)
 		}

@@ -29,7 +29,8 @@ const transitAllowance = time.Second
 func (c *cluster) measureRecoveryPointOfProducer(now sim.Time, r *producerRouting, o *primaryOutage) {
 	failedAt := sim.Time(prologueDuration).Add(o.FailedAt)
 	oldest, _ := c.countMissingRecords(&o.Recovery, takeover{r.spec.Topic, o.topic, r.index, now}, failedAt)
-	o.HasFailedOver, o.MissingPeriod = true, failedAt.Sub(oldest)
+	o.HasFailedOver = true
+	o.MissingPeriod = failedAt.Sub(oldest)
 	if r.spec.HasOutbox {
 		return
 	}
@@ -39,14 +40,16 @@ func (c *cluster) measureRecoveryPointOfProducer(now sim.Time, r *producerRoutin
 			generated += p.stateMachine.UnreportedRecordCount(now)
 		}
 	}
-	o.MissingRecords, o.MissingPeriod = o.MissingRecords+float64(generated-r.acked-r.failedBeforeLastAck), now.Sub(oldest)
+	o.MissingRecords += float64(generated - r.acked - r.failedBeforeLastAck)
+	o.MissingPeriod = now.Sub(oldest)
 }
 
 // measureRecoveryPointOfGroup finds what the standby lacks of each topic when a group resumes there.
 func (c *cluster) measureRecoveryPointOfGroup(now sim.Time, x *groupFailover) {
 	x.recovery.HasFailedOver = true
 	for k, topic := range c.topology.originalSpec.Groups[x.Group].Topics {
-		t, failedAt := takeover{topic, x.Topics[k], anyProducer, now}, min(now, x.downSince)
+		t := takeover{topic, x.Topics[k], anyProducer, now}
+		failedAt := min(now, x.downSince)
 		if x.downSince == sim.Never && len(c.mirrorsOf(t)) > 0 {
 			t.until = now.Add(-transitAllowance)
 		}
@@ -71,7 +74,8 @@ func (c *cluster) mirrorsOf(t takeover) []int {
 // records that another takeover has counted during the same outage.
 func (c *cluster) countMissingRecords(r *tally.Recovery, t takeover, failedAt sim.Time) (oldest, newest sim.Time) {
 	mirrors := c.mirrorsOf(t)
-	isCopied, oldest := c.originalsIn(append(slices.Clip(mirrors), t.standbyTopic)), failedAt
+	isCopied := c.originalsIn(append(slices.Clip(mirrors), t.standbyTopic))
+	oldest = failedAt
 	for id := range c.batches {
 		b := &c.batches[id]
 		if !c.isStoredIn(b, t.topic) || b.outcome != batchAcked || b.deletedByRetention {
@@ -79,26 +83,35 @@ func (c *cluster) countMissingRecords(r *tally.Recovery, t takeover, failedAt si
 		}
 		if t.producer == anyProducer || t.producer == c.topology.producers[b.producer].specIndex {
 			missing, first, last := c.missingRecordsOf(b, t, failedAt, isCopied)
-			r.MissingAckedRecords, oldest, newest = r.MissingAckedRecords+float64(missing), min(oldest, first), max(newest, last)
+			r.MissingAckedRecords += float64(missing)
+			oldest = min(oldest, first)
+			newest = max(newest, last)
 		}
 	}
-	r.MissingRecords, r.HasMirror, c.failovers.takeovers = r.MissingAckedRecords, len(mirrors) > 0, append(c.failovers.takeovers, t)
+	r.MissingRecords = r.MissingAckedRecords
+	r.HasMirror = len(mirrors) > 0
+	c.failovers.takeovers = append(c.failovers.takeovers, t)
 	return oldest, newest
 }
 
 // missingRecordsOf is countMissingRecords for one batch. oldest is Never if no record is missing.
 func (c *cluster) missingRecordsOf(b *batchState, t takeover, failedAt sim.Time, isCopied []bool) (missing int32, oldest, newest sim.Time) {
-	l, producer, oldest := &c.lineage, c.topology.producers[b.producer].specIndex, sim.Never
-	countedUntil, earlierUntil := c.latestTakeover(t.topic, producer, sim.Never), c.latestTakeover(t.topic, producer, failedAt)
+	l := &c.lineage
+	producer := c.topology.producers[b.producer].specIndex
+	oldest = sim.Never
+	countedUntil := c.latestTakeover(t.topic, producer, sim.Never)
+	earlierUntil := c.latestTakeover(t.topic, producer, failedAt)
 	for x := b.firstRecord; x >= 0; x = c.records[x].nextInBatch {
-		original, hasFamily := l.originalOf(x), l.hasFamily(x)
+		original := l.originalOf(x)
+		hasFamily := l.hasFamily(x)
 		if hasFamily && isCopied[original] || l.isSentAgain(x) {
 			continue
 		}
 		created := c.records[original].evenTimes
 		end := created.countBefore(t.until)
 		if first := created.countBefore(earlierUntil); first < end {
-			oldest, newest = min(oldest, created.at(first)), max(newest, created.at(end-1))
+			oldest = min(oldest, created.at(first))
+			newest = max(newest, created.at(end-1))
 		}
 		n := end - created.countBefore(countedUntil)
 		if n > 0 && (!hasFamily || c.failovers.addMissingOriginal(original)) {

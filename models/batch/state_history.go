@@ -94,7 +94,8 @@ func (h *history[T]) during(p period) iter.Seq2[period, T] {
 			if !yield(period{p.from, h.changes[next].at}, value) {
 				return
 			}
-			p.from, value = h.changes[next].at, h.changes[next].value
+			p.from = h.changes[next].at
+			value = h.changes[next].value
 		}
 		if p.from < p.to {
 			yield(p, value)

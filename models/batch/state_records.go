@@ -40,7 +40,10 @@ func (c *cluster) allocateRecords(i producerID, times evenTimes, number int64) r
 	}
 	id := allocateSlot(&c.records, free, c.preparedScenario.expectedRecordCount)
 	r := &c.records[id]
-	r.evenTimes, r.number, r.nextInBatch, r.processedByGroupMask = times, number, -1, 0
+	r.evenTimes = times
+	r.number = number
+	r.nextInBatch = -1
+	r.processedByGroupMask = 0
 	c.logRecordsGenerated(id, i)
 	return id
 }
@@ -56,11 +59,14 @@ func (c *cluster) splitRange(id recordID, n int32) recordID {
 
 func (c *cluster) splitOffTail(id recordID, n int32) {
 	tailID := allocateSlot(&c.records, &c.freeRecords, c.preparedScenario.expectedRecordCount)
-	head, tail := &c.records[id], &c.records[tailID]
+	head := &c.records[id]
+	tail := &c.records[tailID]
 	*tail = *head
 	c.logRangeSplit(id, tailID, n)
-	head.evenTimes, head.nextInBatch = head.head(n), tailID
-	tail.evenTimes, tail.number = tail.tail(n), tail.number+int64(n)
+	head.evenTimes = head.head(n)
+	head.nextInBatch = tailID
+	tail.evenTimes = tail.tail(n)
+	tail.number += int64(n)
 }
 
 // findRecord returns the range that holds the record n records after the start of a given range in its
@@ -175,7 +181,8 @@ func (s rangeSample) point(j int32) (index, weight int32) {
 	case j == s.size-1:
 		return s.from + s.count - 1, 1
 	}
-	inner, strata := uint64(s.count-2), uint64(s.size-2)
+	inner := uint64(s.count - 2)
+	strata := uint64(s.size - 2)
 	start, end := inner*uint64(j-1)/strata, inner*uint64(j)/strata
 	return s.from + 1 + int32(start+(end-start)*uint64(s.place)>>32), int32(end - start)
 }

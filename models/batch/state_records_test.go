@@ -24,10 +24,12 @@ func TestRangeSampleGivesEveryRecordTheSameWeight(t *testing.T) {
 	const ranges, from, count = 10_000, 3, 50
 	var weights [count]float64
 	for i := range time.Duration(ranges) {
-		sample, total := sampleOf(from, count, time.Millisecond+i, 0), int32(0)
+		sample := sampleOf(from, count, time.Millisecond+i, 0)
+		total := int32(0)
 		for j := range sample.size {
 			k, weight := sample.point(j)
-			weights[k], total = weights[k]+float64(weight)/ranges, total+weight
+			weights[k] += float64(weight) / ranges
+			total += weight
 		}
 		if total != count-from || sample.size > minStrataPerRange+2 {
 			t.Fatalf("%d records have the weight %d", sample.size, total)

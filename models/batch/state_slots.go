@@ -21,7 +21,8 @@ func (f *freeSlots[ID]) add(id ID) {
 		f.words = append(f.words, 0)
 	}
 	f.words[word] |= 1 << (id % slotsPerWord)
-	f.count, f.firstWord = f.count+1, min(f.firstWord, word)
+	f.count++
+	f.firstWord = min(f.firstWord, word)
 }
 
 // take removes the lowest index from the set, which must not be empty.

@@ -59,8 +59,10 @@ func TestSwarm(t *testing.T) {
 		}
 		return
 	}
-	first, want := flagValue[uint64]("swarm.first"), time.Duration(simulatedHoursToTest()*float64(time.Hour))
-	last, simulated := first, time.Duration(0)
+	first := flagValue[uint64]("swarm.first")
+	want := time.Duration(simulatedHoursToTest() * float64(time.Hour))
+	last := first
+	simulated := time.Duration(0)
 	for ; simulated < want; last++ {
 		_, duration := generateRandomScenario(last)
 		simulated += duration

@@ -14,7 +14,8 @@ import (
 // second locally. Half of the scenarios have an outage of the object store, which may outlast the run.
 // Some start with full logs.
 func randomTieredScenario(seed uint64) string {
-	cluster, topic := regexp.MustCompile(`(?m)^  config: \{`), regexp.MustCompile(`(?m)^  - \{name: t\d.*config: \{`)
+	cluster := regexp.MustCompile(`(?m)^  config: \{`)
+	topic := regexp.MustCompile(`(?m)^  - \{name: t\d.*config: \{`)
 	for ; ; seed += 1 << 32 {
 		text, _ := generateRandomScenario(seed)
 		text = cluster.ReplaceAllString(text, fmt.Sprintf("${0}remote.log.storage.system.enable: true, remote.log.manager.task.interval.ms: 1000, "+

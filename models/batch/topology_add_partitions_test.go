@@ -23,7 +23,8 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + ", config: {auto.offset.reset: latest}}\n",
 			faultsYAML:    "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
 		}.newRunner(t)
-		skipped, expected := 0.0, 0.0
+		skipped := 0.0
+		expected := 0.0
 		for i := range 4 {
 			var producerSawAt, groupSawAt sim.Time
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -45,7 +46,8 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 			// The tolerance covers the rebalance (up to one heartbeat plus kgo's minimum metadata
 			// age) and the uneven distribution of keys.
 			assertBetween(t, c.client+": records never read", got, 0.9*want-1, 1.1*want+rate*share*9)
-			skipped, expected = skipped+got, expected+want
+			skipped += got
+			expected += want
 			if n := o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%s: %g records wait for a reader", c.client, n)
 			}
@@ -87,11 +89,13 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			o := s.run(i)
-			lost, left := o.metricValue("records.lost.skipped"), o.metricValue("records.in_flight_at_end")
+			lost := o.metricValue("records.lost.skipped")
+			left := o.metricValue("records.in_flight_at_end")
 			if lost+left != 0 {
 				t.Errorf("%s, %s: %g records are skipped, %g wait for a reader", c.client, c.protocol, lost, left)
 			}
-			generated, delivered := o.metricValue("records.generated"), o.metricValue("records.delivered")
+			generated := o.metricValue("records.generated")
+			delivered := o.metricValue("records.delivered")
 			if generated != delivered {
 				t.Errorf("%s, %s: %g records delivered of %g", c.client, c.protocol, delivered, generated)
 			}

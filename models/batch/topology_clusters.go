@@ -99,9 +99,11 @@ func (p *topology) addServers() {
 		c := &clusterInfo{Cluster: &p.spec.Clusters[i], index: i, offsetsTopicIndex: -1}
 		c.brokerRange = brokerRange{nodeID(len(p.nodes)), nodeID(len(p.nodes) + len(c.Brokers))}
 		for _, b := range c.Brokers {
-			p.brokers, p.nodes = append(p.brokers, b), append(p.nodes, nodeInfo{cluster: c, region: c, rack: b.Rack})
+			p.brokers = append(p.brokers, b)
+			p.nodes = append(p.nodes, nodeInfo{cluster: c, region: c, rack: b.Rack})
 		}
-		p.clusters, p.maxReplicaFetchers = append(p.clusters, c), max(p.maxReplicaFetchers, c.Config.ReplicaFetchers)
+		p.clusters = append(p.clusters, c)
+		p.maxReplicaFetchers = max(p.maxReplicaFetchers, c.Config.ReplicaFetchers)
 	}
 	for _, c := range p.clusters {
 		c.firstController = nodeID(len(p.nodes))
@@ -111,10 +113,12 @@ func (p *topology) addServers() {
 			}
 		}
 		for k := range c.Controllers {
-			c.voters, p.nodes = append(c.voters, nodeID(len(p.nodes))), append(p.nodes, nodeInfo{cluster: c, region: c, rack: c.ControllerRacks[k]})
+			c.voters = append(c.voters, nodeID(len(p.nodes)))
+			p.nodes = append(p.nodes, nodeInfo{cluster: c, region: c, rack: c.ControllerRacks[k]})
 		}
 	}
-	p.brokerCount, p.brokerAndControllerCount = len(p.brokers), len(p.nodes)
+	p.brokerCount = len(p.brokers)
+	p.brokerAndControllerCount = len(p.nodes)
 	p.serverNames = eventlog.Entities{BrokerCount: int32(p.brokerCount), ControllerCount: int32(len(p.nodes) - p.brokerCount)}
 	for i := 0; len(p.clusters) > 1 && i < len(p.clusters); i++ {
 		c := p.clusters[i]
@@ -137,9 +141,11 @@ func (p *topology) addClientNodes() {
 	for _, m := range p.members {
 		g := &p.spec.Groups[m.groupIndex]
 		p.addClientNode(p.clusters[g.Cluster], g.Location, g.Zones, g.PodOfConsumer(m.indexInGroup), m.indexInGroup)
-		c, n := p.spec.CoordinatorCluster(g), &p.nodes[len(p.nodes)-1]
+		c := p.spec.CoordinatorCluster(g)
+		n := &p.nodes[len(p.nodes)-1]
 		if c != g.Cluster {
-			n.coordinating, n.coordinatorLinkDelay = p.clusters[c], p.spec.RoundTripTime(g.Location, c)/2
+			n.coordinating = p.clusters[c]
+			n.coordinatorLinkDelay = p.spec.RoundTripTime(g.Location, c) / 2
 		}
 	}
 	p.nodeCount = len(p.nodes)

@@ -22,7 +22,8 @@ func (p *topology) pairMembersWithProducers() {
 	next := slices.IndexFunc(p.producers, func(x producerInfo) bool { return x.specIndex >= p.scenarioProducerCount })
 	for i := range p.members {
 		if m := &p.members[i]; producerSpecForGroup(&p.spec.Groups[m.groupIndex]) != nil {
-			m.producer, p.producers[next].member = producerID(next), memberID(i)
+			m.producer = producerID(next)
+			p.producers[next].member = memberID(i)
 			next++
 		}
 	}
@@ -60,7 +61,8 @@ func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 			g.Topics = append(slices.Clip(g.Topics), w.Topic)
 		}
 		// Disable the producer's timeouts, for the same reason as its limit on retries.
-		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenario.Forever, scenario.Forever
+		w.Config.MaxBlock = scenario.Forever
+		w.Config.DeliveryTimeout = scenario.Forever
 		extended.Producers = append(extended.Producers, w)
 	}
 	return &extended
@@ -72,7 +74,9 @@ func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 // which is equivalent for the brokers.
 func retryTopic(spec *scenario.Spec, g *scenario.Group) scenario.Topic {
 	t := spec.Topics[g.Topics[0]]
-	t.Name, t.Assignment, t.Partitions = g.Name+"-retry", nil, 0
+	t.Name = g.Name + "-retry"
+	t.Assignment = nil
+	t.Partitions = 0
 	for _, read := range g.Topics {
 		t.Partitions = max(t.Partitions, spec.Topics[read].Partitions)
 	}

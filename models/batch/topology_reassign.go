@@ -23,7 +23,8 @@ func (p *topology) placeReplicas(seed uint64) [][]kafka.BrokerID {
 	for _, c := range p.clusters {
 		p.planReassignments(c, inCluster)
 	}
-	p.partitions, p.replicaCount = slices.Clone(p.partitions), 0
+	p.partitions = slices.Clone(p.partitions)
+	p.replicaCount = 0
 	for i := range assigned {
 		for _, m := range p.reassignments {
 			for _, b := range m.ReplicasAfter[i] {
@@ -49,7 +50,8 @@ func (p *topology) renumberBrokers(inCluster [][]kafka.BrokerID) [][]kafka.Broke
 
 // planReassignments adds the reassignments of one cluster, given the result of drawReplicaAssignments.
 func (p *topology) planReassignments(c *clusterInfo, inCluster [][]kafka.BrokerID) {
-	own, topics := make([][]kafka.BrokerID, len(inCluster)), make([]int, len(inCluster))
+	own := make([][]kafka.BrokerID, len(inCluster))
+	topics := make([]int, len(inCluster))
 	for i := range topics {
 		topics[i] = p.partitions[i].topicIndex
 	}
@@ -59,7 +61,8 @@ func (p *topology) planReassignments(c *clusterInfo, inCluster [][]kafka.BrokerI
 	spec := *p.spec
 	spec.Topics = p.originalSpec.Topics // Leave out the retry topics, so that they are reassigned like internal topics.
 	for _, r := range scenario.Reassignments(&spec, c.index, own, topics) {
-		r.ReplicasBefore, r.ReplicasAfter = p.renumberBrokers(r.ReplicasBefore), p.renumberBrokers(r.ReplicasAfter)
+		r.ReplicasBefore = p.renumberBrokers(r.ReplicasBefore)
+		r.ReplicasAfter = p.renumberBrokers(r.ReplicasAfter)
 		p.reassignments = append(p.reassignments, r)
 	}
 }

@@ -17,7 +17,8 @@ func (p *topology) needsSingleRecords(spec *scenario.Producer) bool {
 // recordID: a key, a session, a size, a failure, a service call, an entry in an outbox, or the record of which they are a copy. The topic must be
 // one of p.spec.
 func (p *topology) mustTrackRecords(topic int) bool {
-	spec, isRetryTopic := p.spec, p.isRetryTopic(topic)
+	spec := p.spec
+	isRetryTopic := p.isRetryTopic(topic)
 	if isRetryTopic || spec.IsCleaned(topic) || p.maySplitBatches(topic) || spec.HasWindows() {
 		return true
 	}

@@ -36,8 +36,11 @@ func unnumberedTopology(spec *scenario.Spec) *topology {
 // standbyWriter returns the settings with which a producer writes to another topic. A producer with a location writes from
 // there, unless it runs next to its primary cluster and can be lost with it. Instances in the other region then take over.
 func standbyWriter(spec *scenario.Spec, p *scenario.Producer, topic int) scenario.Producer {
-	w, cluster := *p, spec.Topics[topic].Cluster
-	w.Topic, w.Topics, w.Standby = topic, nil, nil
+	w := *p
+	cluster := spec.Topics[topic].Cluster
+	w.Topic = topic
+	w.Topics = nil
+	w.Standby = nil
 	if p.Location != nil {
 		if !zones.MovesWithFailover(spec, p) {
 			return w

@@ -33,7 +33,8 @@ func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 		r := runScenarioOnce(t, fmt.Sprintf(variableLoadScenario, 2000, client))
 		for _, name := range []string{"produce.latency", "delivery.latency"} {
 			d := findObservation(t, &r, name).Distribution
-			median, tail := quantileMillis(d, 0.5), quantileMillis(d, 0.999)
+			median := quantileMillis(d, 0.5)
+			tail := quantileMillis(d, 0.999)
 			t.Logf("%s %s: median %.2f ms, p99.9 %.2f ms", client, name, median, tail)
 			// Expect a median of a few ms, which includes the 0.08 ms round trip and the append.
 			// The p99.9 latency must not exceed twice the 5 ms linger time.
@@ -69,7 +70,8 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 		if shrinks := w.cluster.metrics.topics[0].isrShrinks; shrinks > 0 {
 			t.Errorf("%d/s: %d shrinks of an ISR", rate, shrinks)
 		}
-		got, want := w.cluster.metrics.deliveryLatency[0].Count(), w.cluster.metrics.produceLatency[0].Count()
+		got := w.cluster.metrics.deliveryLatency[0].Count()
+		want := w.cluster.metrics.produceLatency[0].Count()
 		if got != want {
 			t.Errorf("%d/s: %d records processed, %d acknowledged", rate, got, want)
 		}

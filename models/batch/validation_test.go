@@ -128,7 +128,8 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	publish = findObservation(t, &today, "produce.latency").Distribution
 	t.Logf("today's partitioner, batch.size 128 KiB: publish p50/p95/p99 %.3g/%.3g/%.3g ms",
 		quantileMillis(publish, 0.5), quantileMillis(publish, 0.95), quantileMillis(publish, 0.99))
-	early, late := findObservation(t, &r, "produce.latency").Distribution, publish
+	early := findObservation(t, &r, "produce.latency").Distribution
+	late := publish
 	if late.Quantile(0.99) <= early.Quantile(0.99) {
 		t.Error("batches in a row over one connection do not wait for each other")
 	}
@@ -195,7 +196,8 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 		t.Errorf("%.0f records/s with one request in flight, %.0f with five: it costs no round trip", one, five)
 	}
 	r := runScenarioOnce(t, fmt.Sprintf(singleConnectionScenario, "10100", "5"))
-	publish, end := findObservation(t, &r, "produce.latency").Distribution, findObservation(t, &r, "delivery.latency").Distribution
+	publish := findObservation(t, &r, "produce.latency").Distribution
+	end := findObservation(t, &r, "delivery.latency").Distribution
 	t.Logf("at 10.1 k/s: publish mean %.3g ms, p99 %.3g (published 7.2, 12.6); end to end %.3g, %.3g (13.0, 21.0)",
 		publish.Mean()/1e6, quantileMillis(publish, 0.99), end.Mean()/1e6, quantileMillis(end, 0.99))
 }

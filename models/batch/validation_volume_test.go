@@ -93,7 +93,8 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 	if w.invariantViolation != nil {
 		t.Fatal(w.invariantViolation)
 	}
-	produced, written := int64(0), make([]int64, 3)
+	produced := int64(0)
+	written := make([]int64, 3)
 	for i := range w.cluster.batches {
 		if b := &w.cluster.batches[i]; b.offsetCommitIndex < 0 {
 			produced += int64(b.bytes)

@@ -112,7 +112,8 @@ func (c *cluster) setRecordFaults(o *wait.Observation, group int, r *polledRecor
 	if status.blocker != "" {
 		return
 	}
-	m, during := &c.consumers.members[status.member], period{b.committedAt(), c.engine.Now()}
+	m := &c.consumers.members[status.member]
+	during := period{b.committedAt(), c.engine.Now()}
 	faultsOf(o).Consumer = c.net.faultOnLink(m.node, status.broker, during)
 	if i := m.forwardingProducer; i >= 0 {
 		faultsOf(o).Forwarder = c.faultOnConnection(c.blockedSpans(i, during), i)
@@ -125,7 +126,8 @@ func (c *cluster) noteAssignment(now sim.Time, group, running int) {
 	if !g.waits.isReassigned && running == g.waits.runningMembers {
 		return
 	}
-	g.waits.isReassigned, g.waits.runningMembers = false, running
+	g.waits.isReassigned = false
+	g.waits.runningMembers = running
 	partitions := c.topology.groups[group].nonRetryPartitionCount
 	g.waits.history.NoteAssignment(timeSinceScenarioStart(now), &c.topology.spec.Groups[group], running, partitions, func(k int) int32 {
 		if i := g.ownerByPartition[k]; i >= 0 && !c.consumers.members[i].down {
@@ -159,7 +161,8 @@ func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int64, b *batchSt
 	binOf := func(at sim.Time) int {
 		return int(c.arrivalPosition(timeSinceScenarioStart(max(b.times.createdAt, at))))
 	}
-	first, counts := binOf(c.records[b.firstRecord].first), &byPartition[b.partition]
+	first := binOf(c.records[b.firstRecord].first)
+	counts := &byPartition[b.partition]
 	if first < arrivalBins && first == binOf(b.maxTimestamp) {
 		counts[first+1] += int64(b.recordCount)
 		return
@@ -192,7 +195,8 @@ func (t *arrivalTable) recordsBefore(p kafka.PartitionID, at time.Duration) floa
 	if t.cumulative == nil {
 		t.fill()
 	}
-	position, counts := t.cluster.arrivalPosition(at), &t.cumulative[p]
+	position := t.cluster.arrivalPosition(at)
+	counts := &t.cumulative[p]
 	bin := min(int(position), arrivalBins-1)
 	return float64(counts[bin]) + float64((position-float64(bin))*float64(counts[bin+1]-counts[bin]))
 }

@@ -37,7 +37,8 @@ func (meters waitMeters) sample(from, to sim.Time) bool { return meters.sampleMa
 func (meters waitMeters) sampleMany(from, to sim.Time, count int32) (isSelected bool) {
 	for _, m := range meters {
 		weight, ok := m.SampleMany(timeSinceScenarioStart(to), to.Sub(from), int64(count))
-		m.weight, isSelected = weight, isSelected || ok
+		m.weight = weight
+		isSelected = isSelected || ok
 		if !ok {
 			m.weight = -1
 		}
@@ -95,7 +96,8 @@ func (r *Runner) KeepWaits(selection WaitSelection) { r.keptWaits = selection }
 func (c *cluster) keepWaits(selection WaitSelection) {
 	for i := 0; selection.ProduceLatency && i < len(c.writes.latencyBySpec); i++ {
 		m := newDistributionMeter()
-		c.writes.keptLatencies, c.writes.latencyBySpec[i] = append(c.writes.keptLatencies, m), append(c.writes.latencyBySpec[i], m)
+		c.writes.keptLatencies = append(c.writes.keptLatencies, m)
+		c.writes.latencyBySpec[i] = append(c.writes.latencyBySpec[i], m)
 	}
 	r := &c.metrics.readWaits
 	for g, lag := range r.lagByGroup {

@@ -217,7 +217,8 @@ func (l *spanLog) add(from, to sim.Time, stage waitStage, broker nodeID) {
 	switch {
 	case from >= to:
 	case from > l.end:
-		l.spans, l.end = append(l.spans, stageSpan{from, to, broker, stage}), to
+		l.spans = append(l.spans, stageSpan{from, to, broker, stage})
+		l.end = to
 	default:
 		l.spans.add(from, to, stage, broker)
 		l.end = l.spans.end()
@@ -276,7 +277,9 @@ func addToSums(sums []stageSpan, s *stageSpan) []stageSpan {
 
 // coarsen replaces the spans of each window by one span for each of their stages and brokers.
 func (l *spanLog) coarsen() {
-	old, kept, now := l.spans, l.spans[:0], l.end
+	old := l.spans
+	kept := l.spans[:0]
+	now := l.end
 	var buffer [waitStageCount]stageSpan
 	for len(old) > 0 {
 		start, sums := old[0].from, append(buffer[:0], old[0])
@@ -285,8 +288,10 @@ func (l *spanLog) coarsen() {
 		}
 		for _, s := range sums {
 			s.from, s.to = start, start+s.to-s.from
-			kept, start = append(kept, s), s.to
+			kept = append(kept, s)
+			start = s.to
 		}
 	}
-	l.spans, l.coarsenAt = kept, growthBetweenCoarsenings*len(kept)
+	l.spans = kept
+	l.coarsenAt = growthBetweenCoarsenings * len(kept)
 }

@@ -65,7 +65,8 @@ func (cl *clients) noteHandover(now sim.Time, m *memberState, p groupPartitionID
 	if m.share != nil || at < 0 || m.ownedPartitions[at].polledOffset < 0 {
 		return
 	}
-	g, how := &cl.cluster.consumers.groups[m.groupIndex], way.SessionExpired
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	how := way.SessionExpired
 	switch {
 	case m.stateMachine.HasExceededPollInterval():
 		how = way.PollIntervalExceeded
@@ -79,7 +80,8 @@ func (cl *clients) noteHandover(now sim.Time, m *memberState, p groupPartitionID
 		how = way.CoordinatorLost
 	}
 	h := &g.positionHistories[p]
-	h.handover, h.polledEnd = mishap{how, now}, m.ownedPartitions[at].polledOffset
+	h.handover = mishap{how, now}
+	h.polledEnd = m.ownedPartitions[at].polledOffset
 }
 
 // noteMissingOffset notes why a partition has no committed offset.
@@ -98,9 +100,12 @@ func (cl *clients) noteMissingOffset(group int, p groupPartitionID) {
 
 // notePosition notes the records that a group skips or reads again because an owner starts at an offset.
 func (cl *clients) notePosition(m *memberState, p groupPartitionID, at kafka.Offset, source eventlog.StartOffsetSource) {
-	g, now := &cl.cluster.consumers.groups[m.groupIndex], cl.engine.Now()
-	h, processed := &g.positionHistories[p], cl.cluster.processedOffset(g, p)
-	forward, back := mishap{h.reset, now}, mishap{h.reset, now}
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	now := cl.engine.Now()
+	h := &g.positionHistories[p]
+	processed := cl.cluster.processedOffset(g, p)
+	forward := mishap{h.reset, now}
+	back := mishap{h.reset, now}
 	switch {
 	case source == eventlog.FromTruncationOffset: // The offsets from there on hold other records.
 		return
@@ -118,14 +123,16 @@ func (cl *clients) notePosition(m *memberState, p groupPartitionID, at kafka.Off
 	if back.way != way.None {
 		h.rewinds.add(back, at, max(processed, h.polledEnd))
 	}
-	h.polledEnd, h.switched = 0, mishap{}
+	h.polledEnd = 0
+	h.switched = mishap{}
 }
 
 // noteReusedOffsets notes the offsets that groups have passed although a new leader's log ends before them.
 func (c *cluster) noteReusedOffsets(now sim.Time, p kafka.PartitionID, end kafka.Offset) {
 	at := &c.topology.partitions[p]
 	for _, s := range c.topology.topics[at.topicIndex].subscribers {
-		g, k := &c.consumers.groups[s.groupIndex], s.firstPartitionIndexInGroup+int32(at.numberInTopic)
+		g := &c.consumers.groups[s.groupIndex]
+		k := s.firstPartitionIndexInGroup + int32(at.numberInTopic)
 		g.positionHistories[k].skips.add(mishap{way.OffsetsReused, now}, end, max(g.processedOffsets[k], g.committedOffsets[k]))
 	}
 }
@@ -133,7 +140,8 @@ func (c *cluster) noteReusedOffsets(now sim.Time, p kafka.PartitionID, end kafka
 // noteLostLocks notes how a share partition lost locks, if it has lost any since the previous call.
 func (c *cluster) noteLostLocks(now sim.Time, x *sharePartition, how way.Way) {
 	if h := &c.consumers.groups[x.group].positionHistories[x.index]; h.shareReleases != x.LostLockCount() {
-		h.handover, h.shareReleases = mishap{how, now}, x.LostLockCount()
+		h.handover = mishap{how, now}
+		h.shareReleases = x.LostLockCount()
 	}
 }
 
@@ -149,7 +157,8 @@ func (s *servers) expireLocks(now sim.Time, x *sharePartition) {
 
 // noteShareStart notes the records that share.auto.offset.reset skips.
 func (s *servers) noteShareStart(now sim.Time, x *sharePartition) {
-	how, at := way.NoCommittedOffset, &s.topology.partitions[s.cluster.replicas[x.leader].partition]
+	how := way.NoCommittedOffset
+	at := &s.topology.partitions[s.cluster.replicas[x.leader].partition]
 	if at.numberInTopic >= s.topology.topics[at.topicIndex].initialPartitionCount {
 		how = way.NewPartitions
 	}
@@ -202,7 +211,8 @@ func (c *cluster) firstGroupIn(mask uint32, p kafka.PartitionID) (group int, ind
 // skipOf returns how the first of the groups in a bit mask came to skip a record, and that group.
 func (w *world) skipOf(r recordID, p kafka.PartitionID, offset kafka.Offset, missing uint32) (mishap, int) {
 	group, index := w.cluster.firstGroupIn(missing, p)
-	g, spec := &w.cluster.consumers.groups[group], &w.topology.spec.Groups[group]
+	g := &w.cluster.consumers.groups[group]
+	spec := &w.topology.spec.Groups[group]
 	h := &g.positionHistories[index]
 	failed, hasFailed := g.failedRecords[w.clients.failureKey(r, group)]
 	skip, isSkipped := h.skips.latestOver(offset)

@@ -29,7 +29,8 @@ func (m mishap) countOf(records int32, where string) way.Count {
 // noteLoss notes how a batch failed. An abort or a deletion takes precedence, as it does in the ledger.
 func (b *batchState) noteLoss(now sim.Time, how way.Way) {
 	if !b.aborted && !b.deletedByRetention {
-		b.lossWay, b.lossSeconds = how, float32(now.Seconds())
+		b.lossWay = how
+		b.lossSeconds = float32(now.Seconds())
 	}
 }
 
@@ -42,9 +43,11 @@ func (b *batchState) notedLoss() mishap {
 func (b *batchState) abort(now sim.Time, how way.Way) {
 	isProducerRunning := how != way.AbandonedTransaction
 	if !b.aborted || b.txnTimedOut != isProducerRunning {
-		b.lossWay, b.lossSeconds = how, float32(now.Seconds())
+		b.lossWay = how
+		b.lossSeconds = float32(now.Seconds())
 	}
-	b.aborted, b.txnTimedOut = true, isProducerRunning
+	b.aborted = true
+	b.txnTimedOut = isProducerRunning
 }
 
 // failureWay returns the way of a batch or record that its producer gives up on.
@@ -161,7 +164,8 @@ func (c *cluster) noteDataLoss(r replicaID, how way.Way) {
 
 // noteLeaderChange notes how a committed partition change loses the records that the new leader lacks.
 func (c *cluster) noteLeaderChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
-	h, first := &c.metrics.partitions[change.Partition].history, c.topology.partitions[change.Partition].firstReplica
+	h := &c.metrics.partitions[change.Partition].history
+	first := c.topology.partitions[change.Partition].firstReplica
 	after := &change.State
 	if before.Leader == after.Leader {
 		return

@@ -32,7 +32,8 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	isNeeded := spec.HasWindows()
 	for i := range spec.Producers {
 		if spec.Producers[i].Sessions != nil {
-			t.generators[i], isNeeded = windows.NewGenerator(spec, i, seed), true
+			t.generators[i] = windows.NewGenerator(spec, i, seed)
+			isNeeded = true
 		}
 	}
 	if !isNeeded {
@@ -52,7 +53,8 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 // assignToSession gives a new record its event. It returns the partition of the session's key, or
 // the given partition if the record is a forwarded copy or belongs to no session.
 func (c *cluster) assignToSession(now sim.Time, i producerID, id recordID, partition int32) int32 {
-	t, producer := c.windows, &c.topology.producers[i]
+	t := c.windows
+	producer := &c.topology.producers[i]
 	e := windows.Event{Key: noSession}
 	if source := c.lineage.linkOf(id).source; source != noRecord {
 		e = t.eventByRecord[source]
@@ -70,7 +72,8 @@ func (c *cluster) assignToSession(now sim.Time, i producerID, id recordID, parti
 // aggregateRecord adds a processed record to the group's windows. With exactly-once delivery, a
 // record counts as processed only when its transaction commits, so aborted work leaves no trace.
 func (c *cluster) aggregateRecord(at sim.Time, group int, p *polledRecord) {
-	a, e := c.windows.aggregators[group], c.windows.eventByRecord[p.record]
+	a := c.windows.aggregators[group]
+	e := c.windows.eventByRecord[p.record]
 	if a == nil || e.Key == noSession {
 		return
 	}

@@ -41,12 +41,28 @@ type world struct {
 // and injector). A component points only at those that precede it in this list. Calls in the other
 // direction use messageHandler and clientNotifier.
 func (w *world) linkComponents() {
-	n, c, s, cl, inj := &w.net, &w.cluster, &w.servers, &w.clients, &w.injector
-	n.env, n.handler = &w.env, w
-	c.env, c.net = &w.env, n
-	s.env, s.net, s.cluster, s.notifier = &w.env, n, c, cl
-	cl.env, cl.net, cl.cluster, cl.servers = &w.env, n, c, s
-	inj.env, inj.net, inj.cluster, inj.servers, inj.clients = &w.env, n, c, s, cl
+	n := &w.net
+	c := &w.cluster
+	s := &w.servers
+	cl := &w.clients
+	inj := &w.injector
+	n.env = &w.env
+	n.handler = w
+	c.env = &w.env
+	c.net = n
+	s.env = &w.env
+	s.net = n
+	s.cluster = c
+	s.notifier = cl
+	cl.env = &w.env
+	cl.net = n
+	cl.cluster = c
+	cl.servers = s
+	inj.env = &w.env
+	inj.net = n
+	inj.cluster = c
+	inj.servers = s
+	inj.clients = cl
 }
 
 // env is the environment that all components of a simulation run share: the topology, the seed, the

@@ -29,7 +29,8 @@ func (w *world) collectMetricValues() ([]result.Observation, []way.Breakdown) {
 // collectRunCounters gathers all counters of the simulation run.
 func (w *world) collectRunCounters() *tally.Counts {
 	spec := *w.topology.spec
-	spec.Producers, spec.Topics = spec.Producers[:w.topology.scenarioProducerCount], w.topology.originalSpec.Topics
+	spec.Producers = spec.Producers[:w.topology.scenarioProducerCount]
+	spec.Topics = w.topology.originalSpec.Topics
 	spec.Groups = w.topology.specWithStandbyGroups.Groups
 	s := &tally.Counts{
 		Spec: &spec, HasThrottledTimes: true, BrokerFencingCount: w.cluster.metrics.brokerFencingCount, ClusterOperations: w.injector.faults.operationStats,
@@ -47,7 +48,8 @@ func (w *world) collectRunCounters() *tally.Counts {
 	w.addBrokerCounts(s)
 	w.addServiceCounts(s)
 	s.Tiered, s.Regions.Delay = w.servers.tieredCounts(), w.cluster.crossRegionDelay()
-	s.Regions.Recoveries, s.Regions.Ends = w.cluster.recoveries(), w.preparedScenario.routes.ends
+	s.Regions.Recoveries = w.cluster.recoveries()
+	s.Regions.Ends = w.preparedScenario.routes.ends
 	s.FoldStandbyGroups(w.topology.standbyGroups)
 	return s
 }
@@ -79,7 +81,8 @@ func (w *world) fillLossBound(s *tally.Counts) {
 
 // addTopicCounts adds the counts of the scenario's topics to s. It omits internal topics.
 func (w *world) addTopicCounts(s *tally.Counts) {
-	o, returning := &w.cluster.metrics, w.brokersThatCanRejoinISR()
+	o := &w.cluster.metrics
+	returning := w.brokersThatCanRejoinISR()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
 		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, FailoverTimes: &o.failoverTimeByTopic[t]}
@@ -103,12 +106,14 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 // brokersThatCanRejoinISR reports for each broker whether its replicas can still rejoin the ISR.
 // They can if the broker is running or will restart, and no permanent fault isolates it.
 func (w *world) brokersThatCanRejoinISR() []bool {
-	returning, down := make([]bool, w.topology.brokerCount), w.permanentlyDownBrokers()
+	returning := make([]bool, w.topology.brokerCount)
+	down := w.permanentlyDownBrokers()
 	for b := range returning {
 		returning[b] = !down[b] && w.cluster.isUpAndNotPaused(nodeID(b))
 	}
 	for i := range w.injector.faults.progressByFault {
-		a, f := &w.injector.faults.progressByFault[i], &w.topology.spec.Faults[i]
+		a := &w.injector.faults.progressByFault[i]
+		f := &w.topology.spec.Faults[i]
 		if a.started && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1) {
 			return make([]bool, w.topology.brokerCount) // Assume that no broker can rejoin, because a permanent network fault may isolate any of them.
 		}

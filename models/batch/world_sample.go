@@ -29,7 +29,9 @@ func (w *world) onSamplingTick(now sim.Time) {
 		w.cluster.checkShareOrder(false)
 		for b := range w.net.brokers {
 			br := &w.net.brokers[b]
-			br.bytesInAtLastSecond, br.bytesOutAtLastSecond, br.bytesWrittenAtLastSecond = br.bytesIn, br.bytesOut, br.appendedBytes
+			br.bytesInAtLastSecond = br.bytesIn
+			br.bytesOutAtLastSecond = br.bytesOut
+			br.bytesWrittenAtLastSecond = br.appendedBytes
 		}
 	}
 	w.cluster.sampleWrites(now)

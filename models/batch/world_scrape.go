@@ -55,7 +55,8 @@ func (s *scraper) begin(w *world) {
 	s.partitionChangeMeter.changeStatsByPartition = make([]partitionChangeStats, len(w.topology.partitions))
 	s.appendedRecords = make([]int64, len(w.topology.partitions))
 	scrape.AddInternalTopics(&s.scrapedMetrics, w.seed, controller.PlaceReplicas)
-	s.ackedRecords, s.previousThreadUsage = make([]int64, len(w.topology.spec.Producers)), make([]host.ThreadUsage, w.topology.brokerCount)
+	s.ackedRecords = make([]int64, len(w.topology.spec.Producers))
+	s.previousThreadUsage = make([]host.ThreadUsage, w.topology.brokerCount)
 	for n := range w.net.serverCount {
 		node := scrape.Node{ClusterIndex: w.topology.clusterOf(n).index, ID: w.topology.serverID(n), IsBroker: n < w.net.brokerCount, IsController: w.servers.isVoter(n)}
 		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, node)
@@ -109,7 +110,9 @@ func (s *scraper) trackBrokerStalls(w *world, at time.Duration) {
 		return len(w.injector.faults.progressByFault[c.faultIndex].linkIndexes) == 0
 	})
 	for b := range nodeID(w.topology.brokerCount) {
-		process, node, fenced := &w.net.processes[b], &s.scrapedMetrics.Nodes[b], w.cluster.controlPlane.brokerRegistrations[b].fenced
+		process := &w.net.processes[b]
+		node := &s.scrapedMetrics.Nodes[b]
+		fenced := w.cluster.controlPlane.brokerRegistrations[b].fenced
 		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool { return slices.Contains(c.nodes, b) })
 		if n := len(node.UnresponsivePeriods); n == 0 || node.UnresponsivePeriods[n-1].To != scenario.Forever {
 			if stalled && !fenced { // Start an unresponsive period only for an unfenced broker, because clients avoid fenced ones.
@@ -160,7 +163,8 @@ func (s *scraper) onSamplingTick(w *world, now sim.Time) {
 }
 
 func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
-	k, node := s.nextScrapeIndex, &s.scrapedMetrics.Nodes[n]
+	k := s.nextScrapeIndex
+	node := &s.scrapedMetrics.Nodes[n]
 	node.UpSeries.Add(k, scrape.BoolToFloat(w.cluster.isUpAndNotPaused(n)))
 	node.ActiveControllerSeries.Add(k, scrape.BoolToFloat(w.cluster.controllersOf(n).activeController == n))
 	if !node.IsBroker {
@@ -169,7 +173,9 @@ func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
 	node.FencedSeries.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.brokerRegistrations[n].fenced))
 	node.Incarnation.Add(k, float64(w.net.incarnationOf(n)))
 	node.BrokerState.Add(k, [...]float64{brokerStarting: scrape.BrokerStarting, brokerRunning: scrape.BrokerRunning, brokerStopping: scrape.BrokerStopping}[w.net.brokers[n].state])
-	threads, before, config := w.net.machines.host.ThreadUsage(now, int(n)), s.previousThreadUsage[n], &w.topology.clusterOf(n).Config
+	threads := w.net.machines.host.ThreadUsage(now, int(n))
+	before := s.previousThreadUsage[n]
+	config := &w.topology.clusterOf(n).Config
 	node.RequestHandlerIdleFraction.Add(k, threads.IO.IdleFraction(before.IO, now.Sub(before.At), config.IOThreads))
 	node.NetworkThreadIdleFraction.Add(k, threads.Network.IdleFraction(before.Network, now.Sub(before.At), config.NetworkThreads))
 	// Estimate the queue length as the waiting work divided by the cost of an empty request.
@@ -179,14 +185,18 @@ func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
 }
 
 func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
-	k, p, image, counts := s.nextScrapeIndex, &s.scrapedMetrics.Partitions[id], &w.cluster.controlPlane.committedPartitionStates[id], &s.partitionChangeMeter.changeStatsByPartition[id]
+	k := s.nextScrapeIndex
+	p := &s.scrapedMetrics.Partitions[id]
+	image := &w.cluster.controlPlane.committedPartitionStates[id]
+	counts := &s.partitionChangeMeter.changeStatsByPartition[id]
 	add := func(l *scrape.TimeSeries, v float64) {
 		if w.isPartitionNotYetCreated(id) {
 			v = math.NaN()
 		}
 		l.Add(k, v)
 	}
-	leader, end := float64(scrape.NoLeader), p.HighWatermark.At(k)
+	leader := float64(scrape.NoLeader)
+	end := p.HighWatermark.At(k)
 	if rep, hasLeader := w.cluster.leaderOf(id); hasLeader {
 		leader = float64(rep.broker)
 		if w.cluster.isUpAndNotPaused(rep.broker) { // Update the end offset only if the leader responds; otherwise keep the last scraped value.
@@ -199,7 +209,9 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 	add(&p.Leader, leader)
 	add(&p.HighWatermark, end)
 	add(&p.AppendedRecords, float64(s.appendedRecords[id]))
-	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.replicaAssignments[id])-image.AbsentReplicas.Len()-image.AddingReplicas.Len() // Exclude absent and still-being-added replicas, as Kafka does when it counts under-replication.
+	// Exclude absent and still-being-added replicas, as Kafka does when it counts under-replication.
+	first := kafka.ReplicaIndex(0)
+	replicas := len(w.cluster.replicaAssignments[id]) - image.AbsentReplicas.Len() - image.AddingReplicas.Len()
 	for image.AbsentReplicas.Has(first) {
 		first++
 	}
@@ -224,7 +236,9 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 }
 
 func (s *scraper) scrapeGroup(w *world, now sim.Time, g int) {
-	k, group, state := s.nextScrapeIndex, &s.scrapedMetrics.Groups[g], &w.cluster.consumers.groups[g]
+	k := s.nextScrapeIndex
+	group := &s.scrapedMetrics.Groups[g]
+	state := &w.cluster.consumers.groups[g]
 	_, lagTime := w.cluster.currentLag(now, g)
 	group.LagSeconds.Add(k, lagTime.Seconds())
 	group.CoordinatorUpSeries.Add(k, scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isUpAndNotPaused(state.coordinator)))

@@ -141,7 +141,8 @@ func (w *world) sampleThroughputRates() {
 	if i, found := s.layout.WrongResultsSeriesIndex(); found {
 		rate(i, s.previousTotals.wrongResults, n.wrongResults)
 	}
-	s.previousTotals, s.deliveredSinceLastPoint = n, 0
+	s.previousTotals = n
+	s.deliveredSinceLastPoint = 0
 	for b := range s.previousTraffic {
 		br := &w.net.brokers[b]
 		if s.pointCount > 0 {
@@ -161,7 +162,9 @@ func (w *world) sampleThroughputRates() {
 func (w *world) samplePartitionHealth() {
 	s := &w.cluster.metrics.timeSeries
 	at := s.pointCount
-	leaderless, under, underMin := 0, 0, 0
+	leaderless := 0
+	under := 0
+	underMin := 0
 	for b := range s.previousTraffic {
 		s.series[s.layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[at] = 0
 	}

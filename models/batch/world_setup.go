@@ -55,7 +55,8 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 	}
 	s.expectedRecordCount, s.expectedBatchCount = estimateListLengths(spec, s.recordsPerRange)
 	limit := float64(s.mergePolicy.minSlots) // Beyond that, merging frees most of them.
-	s.expectedRecordCount, s.expectedBatchCount = min(s.expectedRecordCount, limit), min(s.expectedBatchCount, limit/2)
+	s.expectedRecordCount = min(s.expectedRecordCount, limit)
+	s.expectedBatchCount = min(s.expectedBatchCount, limit/2)
 	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
 	s.clientDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
 	s.replicaFetcherDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })
@@ -137,9 +138,16 @@ func (w *world) reset(s *preparedScenario, runIndex int) {
 	old := *w
 	*w = world{}
 	w.linkComponents()
-	w.topology, w.preparedScenario, w.runIndex, w.seed, w.engine = p, s, runIndex, seed, old.engine
+	w.topology = p
+	w.preparedScenario = s
+	w.runIndex = runIndex
+	w.seed = seed
+	w.engine = old.engine
 	w.engine.Reset()
-	w.cluster.records, w.cluster.recordSizes, w.cluster.batches, w.net.messages = old.cluster.records[:0], old.cluster.recordSizes[:0], old.cluster.batches[:0], old.net.messages[:0]
+	w.cluster.records = old.cluster.records[:0]
+	w.cluster.recordSizes = old.cluster.recordSizes[:0]
+	w.cluster.batches = old.cluster.batches[:0]
+	w.net.messages = old.net.messages[:0]
 	w.cluster.servicePublishedRecords = old.cluster.servicePublishedRecords[:0]
 	w.net.firstFreeMessage = noMessage
 	w.loadEndTime = sim.Time(prologueDuration).Add(spec.Duration)
@@ -154,7 +162,8 @@ func (w *world) reset(s *preparedScenario, runIndex int) {
 			stalls[b].Stratify(runIndex*len(stalls)+b, spec.Replications*len(stalls), spec.Duration-spec.Warmup)
 		}
 	}
-	w.cluster.quotas, w.cluster.lineage = newClientQuotas(p), newLineage(s.routes)
+	w.cluster.quotas = newClientQuotas(p)
+	w.cluster.lineage = newLineage(s.routes)
 	w.cluster.resetWriteWaits()
 	w.net.resetNetwork()
 	w.servers.resetControlPlane()
@@ -225,7 +234,8 @@ func (w *world) scheduleInitialEvents() {
 	copyPeers := w.cluster.controlPlane.brokerRegistrations
 	for b := range p.brokerCount {
 		copy(w.cluster.registrationsSeenByBrokers[b*p.brokerCount:(b+1)*p.brokerCount], copyPeers)
-		id, config := int32(b), &p.clusterOf(nodeID(b)).Config
+		id := int32(b)
+		config := &p.clusterOf(nodeID(b)).Config
 		s := rng.New(w.seed, entityName("broker", b+1), "phases")
 		inc := int64(w.net.processes[b].incarnation)
 		w.servers.scheduleHeartbeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
@@ -279,9 +289,11 @@ func (w *world) startClients() {
 		gp := &w.topology.groups[g]
 		spec := &w.topology.spec.Groups[g]
 		phase := rng.New(w.seed, "group/"+spec.Name, "phase")
-		begin, spread := phase.UniformDuration(0, min(spec.Config.HeartbeatInterval, maxGroupStartDelay)), 100*time.Millisecond
+		begin := phase.UniformDuration(0, min(spec.Config.HeartbeatInterval, maxGroupStartDelay))
+		spread := 100 * time.Millisecond
 		if spec.Protocol.IsBrokerAssigned() { // Spread the start times, because a KIP-848 group is already formed and its heartbeats are not in phase.
-			begin, spread = 0, min(spec.Config.HeartbeatInterval, prologueDuration/2)
+			begin = 0
+			spread = min(spec.Config.HeartbeatInterval, prologueDuration/2)
 		}
 		for i := gp.firstMember; i < gp.firstMember+spec.Members; i++ {
 			node := w.cluster.consumers.members[i].node

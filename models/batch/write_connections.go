@@ -54,7 +54,8 @@ func (t *connectionTrace) addResponseDelays(until sim.Time) {
 func (t *connectionTrace) addRequestDelays(n *network, until sim.Time) {
 	t.addResponseDelays(t.first.sentAt)
 	for _, s := range t.first.delays {
-		s.from, s.to = max(s.from, t.servedAt, t.delays.end), min(s.to, until)
+		s.from = max(s.from, t.servedAt, t.delays.end)
+		s.to = min(s.to, until)
 		t.delays.extend(func(out *spanList) { n.appendDelay(out, s, nil) })
 	}
 	t.delays.limitLength()
@@ -62,20 +63,28 @@ func (t *connectionTrace) addRequestDelays(n *network, until sim.Time) {
 
 // traceRequest starts the trace of a produce request that producer instance i is about to send.
 func (c *cluster) traceRequest(now sim.Time, i producerID, id msgID) {
-	m, r := &c.net.messages[id], c.writes.freeTraces
+	m := &c.net.messages[id]
+	r := c.writes.freeTraces
 	if r == nil {
 		r = new(requestTrace)
 	}
 	c.writes.freeTraces = r.next
-	r.requestTimes, r.delays, r.throttledUntil, r.next = unsentRequestTimes(), r.delays[:0], 0, nil
-	r.sentAt, r.message, r.broker, r.incarnation = now, id, m.to, m.toIncarnation
+	r.requestTimes = unsentRequestTimes()
+	r.delays = r.delays[:0]
+	r.throttledUntil = 0
+	r.next = nil
+	r.sentAt = now
+	r.message = id
+	r.broker = m.to
+	r.incarnation = m.toIncarnation
 	t := &c.writes.producers[i].connections[m.to]
 	if t.first == nil {
 		t.first = r
 	} else {
 		t.last.next = r
 	}
-	t.last, m.trace = r, r
+	t.last = r
+	m.trace = r
 }
 
 // finishRequest ends the trace of a request that was answered or, with acks=0, read. It ignores a request
@@ -101,9 +110,12 @@ func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 		r.delays.copyBetween(&t.responseDelays, r.servedAt, sim.Never, allStages, nil)
 	}
 	if p.finished != nil {
-		p.finished.next, c.writes.freeTraces = c.writes.freeTraces, p.finished
+		p.finished.next = c.writes.freeTraces
+		c.writes.freeTraces = p.finished
 	}
-	t.first, t.servedAt, p.finished = r.next, r.servedAt, r
+	t.first = r.next
+	t.servedAt = r.servedAt
+	p.finished = r
 }
 
 // removeLaterRequest removes a request other than the oldest from the unanswered ones.
@@ -131,7 +143,8 @@ func (c *cluster) connectionDelays(i producerID, b nodeID, until sim.Time) *span
 
 // traceUnansweredRequest adds to a connection's history what has delayed its oldest request until now.
 func (c *cluster) traceUnansweredRequest(i producerID, b nodeID) {
-	now, t := c.engine.Now(), &c.writes.producers[i].connections[b]
+	now := c.engine.Now()
+	t := &c.writes.producers[i].connections[b]
 	r := t.first
 	if r == nil {
 		t.addResponseDelays(now)
@@ -173,7 +186,8 @@ func (c *cluster) traceBrokerPause(b nodeID) {
 // Until it connects again, it waits for a broker that does not answer, or else for metadata that names another.
 func (c *cluster) traceDisconnect(now sim.Time, i producerID, b nodeID) {
 	c.traceUnansweredRequest(i, b)
-	t, stage := &c.writes.producers[i].connections[b], stageStaleMetadata
+	t := &c.writes.producers[i].connections[b]
+	stage := stageStaleMetadata
 	if c.isSilentTo(i, b) || c.net.isServing(b) && c.net.processes[b].diedAt <= t.servedAt {
 		stage = stageDeadConnection
 	}
@@ -201,7 +215,8 @@ func (c *cluster) isSilentTo(i producerID, b nodeID) bool {
 func (c *cluster) traceResponse(now sim.Time, i producerID, m *message) {
 	c.finishRequest(i, m.trace)
 	for k := range m.partitions {
-		q, stage := &m.partitions[k], stageEarlierRequests
+		q := &m.partitions[k]
+		stage := stageEarlierRequests
 		switch producer.ProduceError(q.errorCode) { //nolint:exhaustive // other errors are final, or the next attempt succeeds
 		case producer.ProduceOutOfOrderSequence:
 			stage = stageOutOfOrder

@@ -56,7 +56,8 @@ func (c *cluster) outageOf(p kafka.PartitionID) (waitStage, nodeID) {
 		return stageDeadConnection, leader.broker
 	}
 	for i, id := range c.replicaAssignments[p] {
-		b, isInSync := nodeID(id)-1, c.controlPlane.committedPartitionStates[p].ISR.Has(kafka.ReplicaIndex(i))
+		b := nodeID(id) - 1
+		isInSync := c.controlPlane.committedPartitionStates[p].ISR.Has(kafka.ReplicaIndex(i))
 		if isInSync && b != leader.broker && (!c.isRunning(b) || !c.net.canReach(b, leader.broker)) {
 			return stageSilentFollower, b
 		}
@@ -68,7 +69,8 @@ func (c *cluster) isRunning(b nodeID) bool { return c.isUpAndNotPaused(b) && c.n
 
 // leaderlessStage returns what keeps a partition from getting a new leader.
 func (c *cluster) leaderlessStage(p kafka.PartitionID) waitStage {
-	s, hasCandidate := &c.controlPlane.committedPartitionStates[p], false
+	s := &c.controlPlane.committedPartitionStates[p]
+	hasCandidate := false
 	isUnclean := c.topicConfig[c.topology.partitions[p].topicIndex].UncleanElection
 	for i, id := range c.replicaAssignments[p] {
 		r := kafka.ReplicaIndex(i)
@@ -123,7 +125,8 @@ func (c *cluster) traceFollowerProgress(now sim.Time, leader, follower *replica,
 
 // traceSlowestFollower adds to a partition's history what has delayed its slowest in-sync follower until now.
 func (c *cluster) traceSlowestFollower(now sim.Time, leader *replica) {
-	l, first := &leader.leaderState, int(leader.firstReplica)
+	l := &leader.leaderState
+	first := int(leader.firstReplica)
 	for i := range l.Followers {
 		f := &c.replicas[first+i]
 		if f.fetcher >= 0 && l.ISR.Maximal().Has(f.indexInAssignment) && l.Followers[i].LogEnd <= l.HW {
@@ -137,7 +140,8 @@ func (c *cluster) traceSlowestFollower(now sim.Time, leader *replica) {
 // noteFetcherDelays adds to a partition's history the delays of a fetcher since the leader appended its oldest
 // uncommitted batch.
 func (c *cluster) noteFetcherDelays(now sim.Time, leader *replica, thread *fetcher) {
-	t, log := &c.writes.partitions[leader.partition], &leader.log
+	t := &c.writes.partitions[leader.partition]
+	log := &leader.log
 	if at := log.positionOf(leader.leaderState.HW, log.endPosition()-1); at >= 0 && at < log.endPosition() {
 		from := max(t.replicationUntil, c.batches[log.entryAt(at).batch].lastAppendAt)
 		t.replication.add(from, min(now, thread.delays.end), stageFetcherDelays, nodeID(thread.id))
@@ -174,7 +178,8 @@ func (c *cluster) traceReplication(now sim.Time, m *message, p kafka.PartitionID
 	if leader, hasLeader := c.leaderOf(p); hasLeader && leader.broker != m.to {
 		deposedAt = max(m.trace.appendedAt, c.writes.partitions[p].leaderSince)
 	}
-	t, from := &c.writes.partitions[p], m.trace.appendedAt
+	t := &c.writes.partitions[p]
+	from := m.trace.appendedAt
 	if t.outages.hasSpansAfter(from) || t.replication.hasSpansAfter(from) {
 		c.copyReplicationDelays(&m.trace.delays, p, from, deposedAt)
 	}

@@ -28,7 +28,8 @@ func (c *cluster) resetWriteWaits() {
 	for i := range c.writes.producers {
 		c.writes.producers[i].connections = make([]connectionTrace, t.brokerCount)
 	}
-	c.net.usage, c.net.appliedFaults = newUsageMeter(t), nil
+	c.net.usage = newUsageMeter(t)
+	c.net.appliedFaults = nil
 	topicLabels := tally.TopicLabels(t.originalSpec)
 	for _, request := range wait.Requests(t.spec, metricname.ProduceLatency) {
 		meter := newWaitMeter(request)
@@ -47,7 +48,8 @@ func (c *cluster) resetWriteWaits() {
 // recordStall explains a period that ends now, in which a partition acknowledged no records. done is the batch
 // whose completion ends it, or noBatch.
 func (c *cluster) recordStall(now sim.Time, p kafka.PartitionID, from sim.Time, done batchID) {
-	r, gap := &c.writes.stallsByTopic[c.topology.partitions[p].topicIndex], now.Sub(from)
+	r := &c.writes.stallsByTopic[c.topology.partitions[p].topicIndex]
+	gap := now.Sub(from)
 	if gap <= r.longest && gap < wait.MinChartedStall && c.partitionMeter == nil {
 		return
 	}
@@ -114,7 +116,8 @@ func (c *cluster) setBrokerOrigin(o *wait.Observation, spans spanList) {
 
 // observeLatency records the waits of a record whose batch has just been acknowledged, and which a meter has selected.
 func (c *cluster) observeLatency(meters waitMeters, b *batchState, createdAt sim.Time) {
-	w, spans := c.completedPath(b), c.emptySpans()
+	w := c.completedPath(b)
+	spans := c.emptySpans()
 	c.appendWriteSpans(spans, &w, createdAt, c.engine.Now())
 	o := c.observationOf(*spans, b.producer)
 	if meters.needOrigin(o) {

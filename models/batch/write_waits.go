@@ -76,7 +76,10 @@ func (t *batchTimes) setProducerTimes(now sim.Time, b *producer.Batch) {
 
 // setRequestTimes stores the milestones of the request whose batch a leader appends.
 func (t *batchTimes) setRequestTimes(r *requestTrace) {
-	t.sent, t.arrived, t.active, t.broker = t.offsetOf(r.sentAt), t.offsetOf(r.arrivedAt), t.offsetOf(r.activeAt), r.broker
+	t.sent = t.offsetOf(r.sentAt)
+	t.arrived = t.offsetOf(r.arrivedAt)
+	t.active = t.offsetOf(r.activeAt)
+	t.broker = r.broker
 }
 
 // A writePath holds the milestones of one batch in the form in which its wait is explained.
@@ -107,8 +110,12 @@ func (c *cluster) pendingPath(i producerID, b *producer.Batch) writePath {
 
 // appendedPath returns the path of a batch as far as the request of its latest append.
 func appendedPath(b *batchState) writePath {
-	w, t := queuedPath(b), &b.times
-	w.sentAt, w.arrivedAt, w.activeAt, w.broker = t.at(t.sent), t.at(t.arrived), t.at(t.active), t.broker
+	w := queuedPath(b)
+	t := &b.times
+	w.sentAt = t.at(t.sent)
+	w.arrivedAt = t.at(t.arrived)
+	w.activeAt = t.at(t.active)
+	w.broker = t.broker
 	return w
 }
 
@@ -117,7 +124,9 @@ func (c *cluster) completedPath(b *batchState) writePath {
 	w := queuedPath(b)
 	r := c.writes.producers[b.producer].answered
 	if b.outcome == batchAcked && c.producers[b.producer].config.Acks != acksNone {
-		w.requestTimes, w.broker, w.responseDelays = r.requestTimes, r.broker, r.delays
+		w.requestTimes = r.requestTimes
+		w.broker = r.broker
+		w.responseDelays = r.delays
 	}
 	return w
 }
@@ -139,7 +148,8 @@ func (c *cluster) currentRoute(i producerID, p kafka.PartitionID) writeRoute {
 }
 
 func (c *cluster) changeRoute(i producerID, p kafka.PartitionID, r writeRoute) {
-	t, number := &c.writes.producers[i], p-c.producers[i].firstPartition
+	t := &c.writes.producers[i]
+	number := p - c.producers[i].firstPartition
 	if t.routes == nil {
 		t.routes = make([][]writeRoute, c.topology.topics[c.producers[i].topicIndex].partitionCount)
 	}
@@ -156,11 +166,13 @@ func appendThinned[T any](history []T, entry T, startOf func(*T) *sim.Time) []T 
 	if len(history) < maxEntriesToThin {
 		return history
 	}
-	now, kept := *startOf(&history[len(history)-1]), 0
+	now := *startOf(&history[len(history)-1])
+	kept := 0
 	for i := 1; i < len(history); i++ {
 		start, next := *startOf(&history[kept]), *startOf(&history[i])
 		if next-start > (now-next)/windowsPerAge {
-			kept, start = kept+1, next
+			kept++
+			start = next
 		}
 		history[kept] = history[i]
 		*startOf(&history[kept]) = start
@@ -172,7 +184,8 @@ func appendThinned[T any](history []T, entry T, startOf func(*T) *sim.Time) []T 
 // only when no request with one of the partition's batches waits for the previous leader.
 func (c *cluster) updateRoute(now sim.Time, i producerID, number int32) {
 	s := &c.producers[i]
-	p, leader := s.firstPartition+kafka.PartitionID(number), max(noNode, nodeID(s.stateMachine.LeaderOf(number))-1)
+	p := s.firstPartition + kafka.PartitionID(number)
+	leader := max(noNode, nodeID(s.stateMachine.LeaderOf(number))-1)
 	r := c.currentRoute(i, p)
 	if r.broker != leader && (r.broker == noNode || !s.stateMachine.HasBatchInFlight(kafka.BrokerID(r.broker+1), number)) {
 		c.changeRoute(i, p, writeRoute{now, leader, r.stage})
@@ -191,7 +204,8 @@ func (c *cluster) sampleWrites(now sim.Time) {
 
 // traceBlockage notes whether producer instance i accepts no records at present, and which partition holds it up.
 func (c *cluster) traceBlockage(now sim.Time, i producerID) {
-	s, stage := &c.producers[i], stageEarlierRequests
+	s := &c.producers[i]
+	stage := stageEarlierRequests
 	if s.txnProgress.stage == txnFlushing {
 		stage = stageTransaction
 	} else if !s.stateMachine.HasWaitingRecords(now) {
@@ -233,7 +247,8 @@ func (c *cluster) appendQueueSpans(out *spanList, w *writePath, from, to sim.Tim
 		if next < len(changes) {
 			end = min(to, changes[next].since)
 		}
-		stage, broker := route.stage, route.broker
+		stage := route.stage
+		broker := route.broker
 		if stage == stageEarlierRequests || healthy == stageLinger {
 			stage = healthy
 		}
@@ -252,13 +267,17 @@ const maxBlockageSteps = 16
 // appendBlockedSpans explains a period in which a record waited to enter a batch. The time is charged to
 // whatever held up the producer's oldest batch, or to the transaction coordinator.
 func (c *cluster) appendBlockedSpans(out *spanList, w *writePath, from, to sim.Time) {
-	blockages, step := c.writes.producers[w.producer].blockages, max((to-from)/maxBlockageSteps, sim.Time(metricSampleInterval))
+	blockages := c.writes.producers[w.producer].blockages
+	step := max((to-from)/maxBlockageSteps, sim.Time(metricSampleInterval))
 	for ; from < to; from += step {
-		end, blocker, healthy := min(to, from+step), writePath{producer: w.producer, partition: w.partition}, stageEarlierRequests
+		end := min(to, from+step)
+		blocker := writePath{producer: w.producer, partition: w.partition}
+		healthy := stageEarlierRequests
 		middle := from + (end-from)/2
 		k, _ := slices.BinarySearchFunc(blockages, middle, func(b producerBlockage, t sim.Time) int { return cmp.Compare(b.to.Add(metricSampleInterval), t) })
 		if k < len(blockages) && blockages[k].from <= middle {
-			blocker.partition, healthy = blockages[k].partition, blockages[k].stage
+			blocker.partition = blockages[k].partition
+			healthy = blockages[k].stage
 		} else if p := c.topology.producers[w.producer].txnStatePartition; p >= 0 {
 			c.writes.partitions[p].outages.copyBetween(out, from, end, allStages, func(from, to sim.Time) { out.add(from, to, stageTransaction, noNode) })
 			continue
@@ -272,7 +291,8 @@ func (c *cluster) appendBlockedSpans(out *spanList, w *writePath, from, to sim.T
 // appendStageSpans explains a period in the life of a batch during which its partition was available.
 func (c *cluster) appendStageSpans(out *spanList, w *writePath, from, to sim.Time) {
 	advance := func(milestone sim.Time) (start, end sim.Time) {
-		start, from = from, min(to, max(from, milestone))
+		start = from
+		from = min(to, max(from, milestone))
 		return start, from
 	}
 	if start, end := advance(min(w.lingerEnd, w.sentAt)); start < end {
@@ -323,8 +343,10 @@ func (c *cluster) emptySpans() *spanList {
 // recordSpans explains the time from the creation of a record in the given batch until a time at which it had
 // not passed the high watermark yet. The result is valid until another wait is explained.
 func (c *cluster) recordSpans(id batchID, from, until sim.Time) spanList {
-	b, out := &c.batches[id], c.emptySpans()
-	w, delays := appendedPath(b), &c.writes.commitDelays
+	b := &c.batches[id]
+	out := c.emptySpans()
+	w := appendedPath(b)
+	delays := &c.writes.commitDelays
 	c.appendWriteSpans(out, &w, from, min(until, b.lastAppendAt))
 	from, *delays = max(from, b.lastAppendAt), (*delays)[:0]
 	c.copyReplicationDelays(delays, b.partition, from, until)
@@ -379,7 +401,8 @@ func (b *batchState) committedAt() sim.Time {
 // stallSpans explains the period from the given time until now, in which a partition acknowledged no records. done
 // is the batch whose completion ends the stall, or noBatch. It also returns the producer instance that waited last.
 func (c *cluster) stallSpans(p kafka.PartitionID, from sim.Time, done batchID) (spanList, producerID) {
-	now, out := c.engine.Now(), c.emptySpans()
+	now := c.engine.Now()
+	out := c.emptySpans()
 	w := writePath{requestTimes: unsentRequestTimes(), createdAt: now, producer: c.writes.partitions[p].latestWriter, partition: p}
 	if done != noBatch {
 		w = c.completedPath(&c.batches[done])

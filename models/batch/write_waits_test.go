@@ -161,7 +161,8 @@ func TestWriteWaitsOfAnOldRecordIncludeItsCommit(t *testing.T) {
 	r.run(0)
 	cluster := &r.runner.world.cluster
 	id := slices.IndexFunc(cluster.batches, func(b batchState) bool { return b.times.createdAt > simTime(4*time.Second) })
-	createdAt, until := cluster.records[cluster.batches[id].firstRecord].first, simTime(7*time.Second)
+	createdAt := cluster.records[cluster.batches[id].firstRecord].first
+	until := simTime(7 * time.Second)
 	var parts wait.Parts
 	cluster.addWriteWaits(&parts, batchID(id), createdAt, until, wait.Producer)
 	age := until.Sub(createdAt).Seconds()

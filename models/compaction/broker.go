@@ -55,7 +55,8 @@ const (
 // Simulate runs the cleaner from time 0 to end, and returns its utilization during
 // the load, which is divided into the given number of windows.
 func (b *Broker) Simulate(loadEnd, end float64, windows int) float64 {
-	b.loadEnd, b.threads = loadEnd, make([]thread, min(b.Config.Threads, len(b.Logs)))
+	b.loadEnd = loadEnd
+	b.threads = make([]thread, min(b.Config.Threads, len(b.Logs)))
 	for _, l := range b.Logs {
 		b.states = append(b.states, newLogState(l, &b.Machine))
 	}
@@ -84,9 +85,11 @@ func (b *Broker) runWindow(end float64) {
 		b.factors = b.LoadFactorsAt((b.windowEnd + end) / 2)
 	}
 	b.AppendRate = b.factors.All * b.Appends.Between(b.windowEnd, end) / max(tick, end-b.windowEnd)
-	b.windowEnd, b.reserved = end, 0
+	b.windowEnd = end
+	b.reserved = 0
 	for i := range b.states { // The settings may have changed.
-		b.states[i].passesInWindow, b.states[i].inspectAt = 0, b.states[i].busyUntil
+		b.states[i].passesInWindow = 0
+		b.states[i].inspectAt = b.states[i].busyUntil
 	}
 	for {
 		t := &b.threads[0]
@@ -104,7 +107,9 @@ func (b *Broker) runWindow(end float64) {
 
 // runThread cleans the dirtiest due log, or sleeps until one can be due.
 func (b *Broker) runThread(t *thread) {
-	now, next, active := t.wakeAt, b.windowEnd, 0
+	now := t.wakeAt
+	next := b.windowEnd
+	active := 0
 	var dirtiest *logState
 	for i := range b.states {
 		l := &b.states[i]
@@ -131,7 +136,8 @@ func (b *Broker) runThread(t *thread) {
 			active++
 		}
 	}
-	t.wakeAt, t.isBusy = b.clean(dirtiest, now, float64(min(active, len(b.threads))))+tick, true
+	t.wakeAt = b.clean(dirtiest, now, float64(min(active, len(b.threads)))) + tick
+	t.isBusy = true
 }
 
 // clean runs a pass over all copies of a log, and returns when it finishes. The given number of threads
@@ -148,7 +154,8 @@ func (b *Broker) clean(l *logState, now, threads float64) float64 {
 	b.repeat(l, &p, seconds)
 	l.passes = append(l.passes, p)
 	l.busyUntil = p.finishedAt + float64(p.repeats*p.period) + tick/2
-	l.isDue, l.inspectAt = false, l.busyUntil
+	l.isDue = false
+	l.inspectAt = l.busyUntil
 	if now < b.loadEnd {
 		n := min(1, (b.loadEnd-now)/(p.finishedAt-now)) + p.repeats
 		l.Work.Add(&work, n)
@@ -166,7 +173,8 @@ func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
 		return
 	}
 	advance := max(tick, p.checkpoint-l.checkpoint)
-	period, repeats := advance, (min(b.windowEnd, b.loadEnd)-p.finishedAt)/advance
+	period := advance
+	repeats := (min(b.windowEnd, b.loadEnd) - p.finishedAt) / advance
 	if p.checkpoint < l.dirtyEnd { // The offset map limits the passes, so they may fall behind or catch up.
 		period = (p.finishedAt - l.passes[len(l.passes)-l.passesInWindow+1].finishedAt) / float64(l.passesInWindow-1)
 		excess := l.Bytes.timeAfter(l.dirtyEnd, -cleaner.DirtyThreshold(&l.ConfigAt(p.finishedAt).Compaction, p.cleanBytes)) - p.checkpoint
@@ -180,7 +188,10 @@ func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
 	}
 	share := seconds / period / float64(len(b.threads))
 	if repeats >= 1 && (b.reserved+share <= maxReserved && p.checkpoint == l.dirtyEnd || l.passesInWindow >= maxPassesPerWindow) {
-		p.repeats, p.period, p.advance = math.Floor(repeats), period, advance
-		b.reserved, l.passesInWindow = b.reserved+share, 0
+		p.repeats = math.Floor(repeats)
+		p.period = period
+		p.advance = advance
+		b.reserved += share
+		l.passesInWindow = 0
 	}
 }

@@ -36,7 +36,9 @@ func assertNear(t *testing.T, what string, got, want, tolerance float64) {
 func TestDistinctMatchesSumOverAllKeys(t *testing.T) {
 	const count = 20_000
 	for _, skew := range []float64{0, 0.5, 1, 1.5} {
-		keys, weights, sum := NewKeys(oneLog(t, fmt.Sprintf("count: %d, skew: %g", count, skew), "", ""), 0), make([]float64, count), 0.0
+		keys := NewKeys(oneLog(t, fmt.Sprintf("count: %d, skew: %g", count, skew), "", ""), 0)
+		weights := make([]float64, count)
+		sum := 0.0
 		for k := range weights {
 			weights[k] = math.Pow(float64(k+1), -skew)
 			sum += weights[k]
@@ -82,7 +84,8 @@ func TestSteadyCycle(t *testing.T) {
 		}
 		for _, windows := range []int{4, 2000} { // With few windows, most passes are extrapolated.
 			l, utilization := simulateWeek(spec, windows)
-			name, size := fmt.Sprint(c.topic, c.broker, " in ", windows, " windows: "), 0.0
+			name := fmt.Sprint(c.topic, c.broker, " in ", windows, " windows: ")
+			size := 0.0
 			for i := range 997 {
 				size += l.Size(week*float64(i)/997) / 997
 			}

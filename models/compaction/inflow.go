@@ -16,7 +16,8 @@ type Inflow struct {
 // Add adds n times o, which must have the same steps unless f is empty.
 func (f *Inflow) Add(o *Inflow, n float64) {
 	if f.Totals == nil {
-		f.StepSeconds, f.Totals = o.StepSeconds, make([]float64, len(o.Totals))
+		f.StepSeconds = o.StepSeconds
+		f.Totals = make([]float64, len(o.Totals))
 	}
 	for i, total := range o.Totals {
 		f.Totals[i] += float64(n * total)

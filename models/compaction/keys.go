@@ -27,7 +27,9 @@ const classGrowth = 1.5
 // their mean rates.
 func NewKeys(spec *scenario.Spec, topic int) *Keys {
 	inflows := spec.PossibleInflows(topic)
-	bounds, weights, total := []float64{0}, make([]float64, len(inflows)), 0.0
+	bounds := []float64{0}
+	weights := make([]float64, len(inflows))
+	total := 0.0
 	for i, in := range inflows {
 		const idleRate = 1e-9 // Producers without a known rate count equally.
 		weights[i] = float64(in.RecordFraction*in.Producer.Rate.MeanRate(0, spec.Duration)) + idleRate
@@ -51,7 +53,8 @@ func NewKeys(spec *scenario.Spec, topic int) *Keys {
 // addProducer adds the key frequencies of a producer that writes the given share of the records.
 // Class i holds the ranks above bounds[i], up to bounds[i+1].
 func (k *Keys) addProducer(bounds []float64, keys scenario.KeyDistribution, share float64) {
-	weights, sum := make([]float64, slices.Index(bounds, float64(keys.Count))), 0.0
+	weights := make([]float64, slices.Index(bounds, float64(keys.Count)))
+	sum := 0.0
 	for i := range weights {
 		first, last := bounds[i]+1, bounds[i+1]
 		k.classes[i].count = last - first + 1

@@ -23,7 +23,8 @@ const headroom = 2
 // Limits returns what slows down the log cleaners of a cluster, most important first. It returns at
 // least one limit.
 func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
-	d, c := SteadyDemand(spec, cluster), &spec.Clusters[cluster].Config.Cleaner
+	d := SteadyDemand(spec, cluster)
+	c := &spec.Clusters[cluster].Config.Cleaner
 	if d.Throttle >= min(1, max(d.Threads, d.Disk)) && d.Throttle > 0 {
 		needed := (d.ReadBytes + d.WrittenBytes) / 1e6
 		limit := math.Ceil(headroom * max(needed, c.MaxBytesPerSecond/1e6))
@@ -34,7 +35,8 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 	}
 	const maxMapMiB = 2047
 	mapMiB := min(maxMapMiB, math.Ceil(d.MaxKeys*cleaner.BytesPerKey/c.LoadFactor/float64(unit.MiB)))
-	keys, buffer := cleaner.MaxKeysPerPass(c), mapMiB*float64(c.Threads)*float64(unit.MiB)
+	keys := cleaner.MaxKeysPerPass(c)
+	buffer := mapMiB * float64(c.Threads) * float64(unit.MiB)
 	if d.MaxKeys > float64(keys) && buffer > float64(c.DedupeBuffer) {
 		all = append(all, Limit{
 			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log", format.Int(int64(keys)), format.Int(int64(d.MaxKeys))),

@@ -44,7 +44,8 @@ func (l *Log) latestPass(at float64) passSeries {
 	p := l.passes[sort.Search(len(l.passes)-1, func(i int) bool { return l.passes[i+1].finishedAt > at })]
 	if p.repeats > 0 {
 		n := min(p.repeats, math.Floor((at-p.finishedAt)/p.period))
-		p.finishedAt, p.checkpoint = p.finishedAt+float64(n*p.period), p.checkpoint+float64(n*p.advance)
+		p.finishedAt += float64(n * p.period)
+		p.checkpoint += float64(n * p.advance)
 		p.cleanBytes = l.liveBytes(l.start(p.finishedAt), p.checkpoint)
 	}
 	return p
@@ -71,8 +72,10 @@ func (l *Log) liveBytes(from, to float64) float64 {
 
 // cleanSection returns the end and the size of the clean section, after retention.
 func (l *Log) cleanSection(at float64) (checkpoint, bytes float64) {
-	p, c := l.latestPass(at), l.ConfigAt(at)
-	checkpoint, bytes = p.checkpoint, p.cleanBytes
+	p := l.latestPass(at)
+	c := l.ConfigAt(at)
+	checkpoint = p.checkpoint
+	bytes = p.cleanBytes
 	if c.RetentionTime != scenario.Forever {
 		start := l.start(at)
 		checkpoint, bytes = max(checkpoint, start), l.liveBytes(start, checkpoint)
@@ -125,7 +128,8 @@ func (l *Log) Survival(from, to, checkpoint float64) float64 {
 // rollsAround returns the segment boundaries before and after a position, given an earlier boundary
 // (LogSegment.shouldRoll). A segment rolls only when a record arrives.
 func (l *Log) rollsAround(c *scenario.TopicConfig, boundary, position float64) (before, after float64) {
-	size, age := float64(c.SegmentBytes), c.MaxSegmentTime().Seconds()
+	size := float64(c.SegmentBytes)
+	age := c.MaxSegmentTime().Seconds()
 	before = boundary
 	switch bySize, byAge := l.Bytes.Between(boundary, position)/size, (position-boundary)/age; {
 	case bySize >= max(1, byAge):
@@ -176,8 +180,10 @@ func (l *logState) inspect(now float64) {
 	var nextRoll float64
 	l.dirtyEnd, nextRoll = l.rollsAround(c, l.dirtyEnd, now-minLag)
 	l.checkpoint, l.sections.CleanBytes = l.cleanSection(now)
-	l.sections.DirtyBytes, l.sections.DirtySeconds = math.Floor(l.Bytes.Between(l.checkpoint, l.dirtyEnd)), now-l.checkpoint
-	l.isDue, l.inspectAt = l.sections.IsDue(&c.Compaction), nextRoll+minLag
+	l.sections.DirtyBytes = math.Floor(l.Bytes.Between(l.checkpoint, l.dirtyEnd))
+	l.sections.DirtySeconds = now - l.checkpoint
+	l.isDue = l.sections.IsDue(&c.Compaction)
+	l.inspectAt = nextRoll + minLag
 	if !l.isDue {
 		byAge := l.checkpoint + c.Compaction.MaxLag.Seconds()
 		if l.sections.DirtyBytes == 0 {

@@ -53,7 +53,8 @@ type Cycle struct {
 // SteadyCycle returns the cycle of a partition that has received its load for a long time. It is
 // zero if there is no load.
 func (p *Partition) SteadyCycle(config *kafkaconfig.CleanerConfig) (c Cycle) {
-	rate, retention := p.BytesPerSecond(), p.Config.RetentionTime.Seconds()
+	rate := p.BytesPerSecond()
+	retention := p.Config.RetentionTime.Seconds()
 	if rate <= 0 {
 		return c
 	}
@@ -123,7 +124,8 @@ func (m *Machine) workOf(p *cleaner.Pass, cleanAge, oldestAge, newestAge float64
 // diskSeconds returns how long work takes on the disk bandwidth that appends leave unused, but on at
 // least the fraction minShare of the disk.
 func (m *Machine) diskSeconds(w *Work, minShare float64) float64 {
-	read, write := float64(m.Hardware.DiskRead), float64(m.Hardware.DiskWrite)
+	read := float64(m.Hardware.DiskRead)
+	write := float64(m.Hardware.DiskWrite)
 	return (w.DiskReadBytes/read + w.WrittenBytes/write) / max(minShare, 1-m.AppendRate/write)
 }
 
@@ -153,7 +155,8 @@ func (m *Machine) Utilization(w *Work, busySeconds float64, threads int, seconds
 // replicas of each topic.
 func MeanMachine(spec *scenario.Spec, cluster int) (m Machine, replicas []float64) {
 	c := &spec.Clusters[cluster]
-	m, replicas = Machine{Hardware: c.Brokers[0].Hardware, Config: &c.Config.Cleaner}, make([]float64, len(spec.Topics))
+	m = Machine{Hardware: c.Brokers[0].Hardware, Config: &c.Config.Cleaner}
+	replicas = make([]float64, len(spec.Topics))
 	for i, rate := range spec.PartitionWriteRatesByTopic(0) {
 		if t := &spec.Topics[i]; t.Cluster == cluster {
 			replicas[i] = float64(t.Partitions*t.ReplicationFactor) / float64(len(c.Brokers))

@@ -59,7 +59,8 @@ func readMeasuredScenario(t *testing.T, studies fs.FS, path string) *scenario.Sp
 // After you store a measurement, GOLDEN=update adds it to the table.
 func TestTableMatchesTheStoredMeasurements(t *testing.T) {
 	t.Parallel()
-	studies, all := os.DirFS("../../reports/studies/accuracy"), coverage{}
+	studies := os.DirFS("../../reports/studies/accuracy")
+	all := coverage{}
 	err := fs.WalkDir(studies, ".", func(path string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(path, "/measured.json.gz") {
 			for _, u := range usesOf(readMeasuredScenario(t, studies, path)) {

@@ -42,15 +42,19 @@ func usesOf(spec *scenario.Spec) []use {
 		u := use{kind: name, words: cmp.Or(words[f.Kind], strings.ReplaceAll(name, "_", " ")+" faults"), isFault: true}
 		switch {
 		case f.IsRegionLoss() && f.Duration == scenario.Forever: // Containers can lose a whole region, but not the page cache of one machine.
-			u.variant, u.words = "region", "the loss of a region"
+			u.variant = "region"
+			u.words = "the loss of a region"
 		case f.Switch != nil && f.Switch.Offsets != scenario.TranslatedOffsets:
-			u.variant, u.words = "reset", "failovers of groups without translated offsets"
+			u.variant = "reset"
+			u.words = "failovers of groups without translated offsets"
 		case f.Loss == 1: // No packet gets through, so this says nothing about retransmissions.
-			u.variant, u.words = "total", "total packet loss"
+			u.variant = "total"
+			u.words = "total packet loss"
 		default:
 			u.severity, u.format = severityOf(f)
 			if u.severity > 0 && targetsController(f) { // The quorum has its own protocol and timeouts.
-				u.variant, u.words = "controller", u.words+" on controllers"
+				u.variant = "controller"
+				u.words += " on controllers"
 			}
 		}
 		l = append(l, u)

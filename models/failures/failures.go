@@ -35,7 +35,8 @@ func FaultsOfRun(spec *scenario.Spec, seed uint64) (faults []scenario.Fault, sou
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if f.Process == nil {
-			faults, sources = append(faults, *f), append(sources, i)
+			faults = append(faults, *f)
+			sources = append(sources, i)
 			continue
 		}
 		// Random faults are numbered only among those with the same kind and type of target, such
@@ -53,7 +54,8 @@ func FaultsOfRun(spec *scenario.Spec, seed uint64) (faults []scenario.Fault, sou
 	}
 	slices.SortStableFunc(drawn, func(a, b occurrence) int { return cmp.Compare(a.fault.At, b.fault.At) })
 	for i := range drawn {
-		faults, sources = append(faults, drawn[i].fault), append(sources, drawn[i].source)
+		faults = append(faults, drawn[i].fault)
+		sources = append(sources, drawn[i].source)
 	}
 	return faults, sources
 }
@@ -77,8 +79,11 @@ func (p *faultProcess) sampleFaults() []scenario.Fault {
 	var all []scenario.Fault
 	for _, unit := range p.spec.IndependentFailureTargets(p.fault) {
 		name := p.rngStreamNamePrefix + p.failureUnitName(&unit)
-		uptimes, downtimes, targetDraws := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
-		at, uptime := time.Duration(0), sampleTimeToFirstFailure(config, &uptimes)
+		uptimes := rng.New(p.seed, name, "times up")
+		downtimes := rng.New(p.seed, name, "times away")
+		targetDraws := rng.New(p.seed, name, "who else")
+		at := time.Duration(0)
+		uptime := sampleTimeToFirstFailure(config, &uptimes)
 		for uptime < p.spec.Duration-at {
 			at += uptime
 			downtime := sampleDowntime(&config.Duration, &downtimes)
@@ -114,7 +119,11 @@ func (p *faultProcess) faultsFromTrace() []scenario.Fault {
 // target.
 func concreteFault(random *scenario.Fault, at, downtime time.Duration, target scenario.Target) scenario.Fault {
 	f := *random
-	f.Process, f.IsSampled, f.At, f.Duration, f.Target = nil, true, at, downtime, target
+	f.Process = nil
+	f.IsSampled = true
+	f.At = at
+	f.Duration = downtime
+	f.Target = target
 	return f
 }
 

@@ -51,7 +51,8 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 		spec := parseWithFaults(t, "  - {"+distribution+", each: broker, kind: broker_crash, duration: 1 ns}\n")
 		for _, until := range []time.Duration{24 * time.Hour, 72 * time.Hour} {
 			runs := effort.ByTestMode(100.0, 500, 500)
-			sum, squares := 0.0, 0.0
+			sum := 0.0
+			squares := 0.0
 			for seed := range uint64(runs) {
 				n := 0.0
 				for _, f := range SampleRandomFaults(spec, seed).Faults {
@@ -59,7 +60,8 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 						n++
 					}
 				}
-				sum, squares = sum+n, squares+n*n
+				sum += n
+				squares += n * n
 			}
 			mean := sum / runs
 			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // Allow four standard errors, so that only one test in 2,000 fails by chance.
@@ -85,7 +87,8 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 		{"{lognormal: {median: 20 min, p99: 80 min}}", 23.89, 15.62},
 	} {
 		spec := parseWithFaults(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
-		sum, n := 0.0, 0.0
+		sum := 0.0
+		n := 0.0
 		for seed := range uint64(20) {
 			recoveredAt := make(map[int]time.Duration)
 			for _, f := range SampleRandomFaults(spec, seed).Faults {
@@ -93,7 +96,8 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
 				}
 				recoveredAt[f.Target.Node] = f.At + f.Duration
-				sum, n = sum+f.Duration.Minutes(), n+1
+				sum += f.Duration.Minutes()
+				n++
 			}
 		}
 		if tolerance := 4*c.stdDev/math.Sqrt(n) + 1e-9; !(math.Abs(sum/n-c.mean) <= tolerance) {

@@ -54,7 +54,9 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 	} {
 		spec := centuryScenario(t, "  - {fleet: "+fleet+"}\n")
 		for cause, want := range causes {
-			affected, filtered, runs := 0.0, withOnlyCause(spec, cause), uint64(20)
+			affected := 0.0
+			filtered := withOnlyCause(spec, cause)
+			runs := uint64(20)
 			if want.perYear > 1 {
 				runs = 1
 			}
@@ -77,7 +79,8 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 func TestMachinesFailInPairs(t *testing.T) {
 	t.Parallel()
 	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
-	pairs, all := 0.0, 0.0
+	pairs := 0.0
+	all := 0.0
 	for seed := range uint64(5) {
 		faults := SampleRandomFaults(spec, seed).Faults
 		for i := range faults {

@@ -93,8 +93,11 @@ func figureOfFailover(t *testing.T, spec *scenario.Spec, run result.Replication,
 func TestGroupFailsOverToStandby(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	rto, none, sinceCheckpoint := [2]float64{300, 315}, [2]float64{0, 0}, [2]float64{1, 800 * 75}
-	noStandby, noMirror := []string{", standby: {topic: t, after: 30 s}", ""}, []string{"  - {group: mm2", "# "}
+	rto := [2]float64{300, 315}
+	none := [2]float64{0, 0}
+	sinceCheckpoint := [2]float64{1, 800 * 75}
+	noStandby := []string{", standby: {topic: t, after: 30 s}", ""}
+	noMirror := []string{"  - {group: mm2", "# "}
 	for _, c := range []failoverCase{
 		{"region lost", regionLoss + switchOf("ledger", "translated"), nil, map[string][2]float64{
 			"rto.consumers": rto, "rpo.time": {30, 31}, duplicatedInLedger: sinceCheckpoint, pathDuplicated: sinceCheckpoint,

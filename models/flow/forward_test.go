@@ -39,7 +39,8 @@ func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
 		cluster       string
 		in, outFactor float64
 	}{{"front", 2, 1 + 2 - 1}, {"back", 3, 2 + 3 - 1}} {
-		in, out := 0.0, 0.0
+		in := 0.0
+		out := 0.0
 		for _, broker := range []string{"1", "2", "3"} {
 			label := "{cluster=" + c.cluster + ",broker=" + broker + "}"
 			in += metricValue(t, run, "network.in"+label)

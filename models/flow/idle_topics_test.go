@@ -70,7 +70,8 @@ topics:
 	const runs = 24 // A single crash loses from none to about ten records.
 	names := []string{"records.acked", "records.lost.acked", "produce.stall"}
 	means := func(topics int) []float64 {
-		spec, sums := flowtest.ParseSpec(t, withTopics(text, topics)), make([]float64, len(names))
+		spec := flowtest.ParseSpec(t, withTopics(text, topics))
+		sums := make([]float64, len(names))
 		runner := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: runs, Workers: 1}))
 		for number := range runs {
 			run, err := runner.Run(t.Context(), number)

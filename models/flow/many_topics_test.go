@@ -37,7 +37,8 @@ func TestManyTopicsKeepTheirCountsAndAllocateLinearly(t *testing.T) { //nolint:p
 	const few, many, highestRate, secondsPerDay = 100, 800, 20, 86_400
 	var bytesPerTopic []float64
 	for _, topics := range []int{few, many} {
-		run, values := newManyTopicsRun(t, topics, highestRate), map[string]float64{}
+		run := newManyTopicsRun(t, topics, highestRate)
+		values := map[string]float64{}
 		for _, o := range run().Observations {
 			values[o.Name] = o.Value
 		}

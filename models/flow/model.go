@@ -42,7 +42,8 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 // age.
 func (m *Model) WithHistory(past, age time.Duration) *Model {
 	later := *m
-	later.precomputed.PriorUptime, later.precomputed.ClusterLifetime = past, age
+	later.precomputed.PriorUptime = past
+	later.precomputed.ClusterLifetime = age
 	return &later
 }
 

@@ -32,7 +32,8 @@ func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replica
 	var latest *simulation
 	observed := *r
 	observed.observe = func(pass *simulation) {
-		scraper, latest = scraping.NewScraper(pass.scraping), pass
+		scraper = scraping.NewScraper(pass.scraping)
+		latest = pass
 		pass.consumers.Observe(scraper.ObserveGroup)
 	}
 	out, err := observed.Run(ctx, number)

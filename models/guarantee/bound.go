@@ -44,11 +44,13 @@ type Input struct {
 func SumTerms(metric, unit, zeroReason string, terms []Term) Bound {
 	b := Bound{Metric: metric, Unit: unit, Known: true, Terms: terms}
 	if len(terms) == 0 {
-		b.Why, b.Terms = zeroReason, []Term{}
+		b.Why = zeroReason
+		b.Terms = []Term{}
 	}
 	for i := range terms {
 		if terms[i].None != "" && b.Known {
-			b.Known, b.None = false, terms[i].None
+			b.Known = false
+			b.None = terms[i].None
 		}
 		b.Value += terms[i].Result
 	}

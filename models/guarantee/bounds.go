@@ -20,7 +20,8 @@ import (
 // time, at fixed times. Otherwise it is unknown.
 func Bounds(spec *scenario.Spec) []Bound {
 	var lost, stall []Term
-	blocksForever, noDuplicates := true, true
+	blocksForever := true
+	noDuplicates := true
 	for _, tp := range topicProducersOf(spec) {
 		lost = append(lost, tp.ackedLossTerms(spec)...)
 		s := tp.produceStallTerm(spec)
@@ -153,7 +154,9 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 	if PreservesAcked(spec, tp.Producer, tp.topicIndex) {
 		return nil
 	}
-	config, partitionsLed, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), tp.topicRateFraction > 0 && !mayReuseSequences(tp.Producer) && tp.Arrivals < scenario.SendAfterAck
+	config := &spec.Clusters[t.Cluster].Config
+	partitionsLed := float64(t.Partitions)
+	known := tp.topicRateFraction > 0 && !mayReuseSequences(tp.Producer) && tp.Arrivals < scenario.SendAfterAck
 	known = known && !tp.Config.Quota.LimitsProducers() // Leave the bound unknown under a quota, because a throttled backlog can exceed the configured rate.
 	if tp.Keys.Count == 0 {
 		partitionsLed = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
@@ -165,10 +168,14 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 		if !known || rf.IsCompound || rf.DestroysData || rf.StoppedReplicaCount == t.ReplicationFactor {
 			return []Term{unknownTerm(tp.Name)}
 		}
-		risk, from, to := time.Duration(0), spec.Duration, time.Duration(0)
+		risk := time.Duration(0)
+		from := spec.Duration
+		to := time.Duration(0)
 		for _, x := range rf.LossRiskWindows(config) {
 			if a, b := max(0, x.From), min(x.To, spec.Duration); a < b {
-				risk, from, to = risk+b-a, min(from, a), max(to, b)
+				risk = risk + b - a
+				from = min(from, a)
+				to = max(to, b)
 			}
 		}
 		peak := tp.topicRateFraction * float64(workload.NewCurve(tp.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
@@ -186,7 +193,8 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 // avoidsDuplicates reports whether the producer's retries never write a record twice. An idempotent
 // producer qualifies only if it never abandons a batch, because that resets its sequence numbers.
 func (tp *topicProducer) avoidsDuplicates(faultFree bool) bool {
-	p, c := producerTraitsOf(tp.Producer), &tp.Config
+	p := producerTraitsOf(tp.Producer)
+	c := &tp.Config
 	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute)
 	return retryGuarantees(&p)[0].Level > 0 && (retriesIndefinitely || !c.Idempotence)
 }
@@ -198,7 +206,8 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 		return false
 	}
 	for i := range spec.Groups {
-		g, f := groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Processing.Failing
+		g := groupTraitsOf(&spec.Groups[i])
+		f := spec.Groups[i].Processing.Failing
 		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord) {
 			return false
 		}
@@ -217,7 +226,9 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 // leaders are elected and clients have refreshed their metadata. The term is unknown for a paused
 // broker, because no simple sum gives the time that clients wait for an unresponsive broker.
 func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
-	t, c, longest := &spec.Topics[tp.topicIndex], &tp.Config, unknownTerm(tp.Name)
+	t := &spec.Topics[tp.topicIndex]
+	c := &tp.Config
+	longest := unknownTerm(tp.Name)
 	requiredReplicas := 1
 	if c.Acks == scenario.AcksAll {
 		requiredReplicas = t.EffectiveMinISR()
@@ -238,7 +249,8 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 
 // leaderSearchDelays returns the delays that some libraries add before they look for a new leader.
 func (tp *topicProducer) leaderSearchDelays() []Input {
-	c, rules := &tp.Config, clientrules.ProducerOf(tp.Client)
+	c := &tp.Config
+	rules := clientrules.ProducerOf(tp.Client)
 	reconnect := durationInput(tp.Vocabulary().Cite("reconnect.backoff.max.ms"), c.ReconnectBackoffMax)
 	switch {
 	case rules.ScansForTimeouts:
@@ -274,7 +286,8 @@ func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 			if rf.Kind == scenario.BrokerPause || rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
 				continue
 			}
-			in, partitionsLed := failoverDelays(spec, t.Cluster), float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
+			in := failoverDelays(spec, t.Cluster)
+			partitionsLed := float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 			terms = append(terms, Term{
 				Name: "leader failover", Of: t.Name, Fault: rf.faultRef(), Formula: "partitions led by a broker × the sum of these delays",
 				Inputs: append([]Input{{"partitions", partitionsLed, ""}}, in...), Result: partitionsLed * sumInputs(in),
@@ -295,7 +308,8 @@ const maxProtocolStepTime = time.Second
 // Source: kafka.md A.8 (ReplicationControlManager.maybeFenceOneStaleBroker), A.12.
 func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 	c := &spec.Clusters[cluster]
-	b, partitions := &c.Config, c.Config.OffsetsPartitions+spec.TotalPartitions()
+	b := &c.Config
+	partitions := c.Config.OffsetsPartitions + spec.TotalPartitions()
 	in := []Input{
 		durationInput(c.SessionTimeoutSetting(), b.SessionTimeout),
 		durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),

@@ -36,7 +36,8 @@ type Diff struct {
 
 // IsRiskier reports whether a changed scenario weakens a guarantee against the loss of records.
 func IsRiskier(before, after *scenario.Spec) bool {
-	was, is := NewSetup(before), NewSetup(after)
+	was := NewSetup(before)
+	is := NewSetup(after)
 	diff := Compare(was, is, MatchTopics(was, is, was.AllTopicIndices(), is.AllTopicIndices(), AnySimilarity))
 	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
 		return slices.Contains([]string{AckedReplicas, RackLossTolerance, PowerLossSafety, CleanElections, NoSkippedRecords, OffsetReset}, c.Kind)
@@ -108,7 +109,9 @@ func (c *setupComparison) addDeltas(deltas []guaranteeDelta, subject func() stri
 	for _, d := range deltas {
 		i, known := c.deltaIndexByDescription[d.Description]
 		if !known {
-			i, c.deltaIndexByDescription[d.Description], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
+			i = len(c.deltas)
+			c.deltaIndexByDescription[d.Description] = len(c.deltas)
+			c.deltas = append(c.deltas, d)
 		}
 		c.deltas[i].AffectedTopicsAndClients = append(c.deltas[i].AffectedTopicsAndClients, subject())
 	}
@@ -129,10 +132,12 @@ func (c *setupComparison) topicLabel(t Pair) string {
 // compareTopics compares the guarantees that do not depend on a client. A topic without producers is
 // judged for a producer with Kafka's defaults, so that its replication settings are covered too.
 func (c *setupComparison) compareTopics(t Pair) {
-	was, is := &c.before.topics[t.OldIndex], &c.after.topics[t.NewIndex]
+	was := &c.before.topics[t.OldIndex]
+	is := &c.after.topics[t.NewIndex]
 	deltas := diffGuarantees([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
 	keepsLoad := c.after.topicMatchItems[t.NewIndex].peakRateOrMemberCount >= c.before.topicMatchItems[t.OldIndex].peakRateOrMemberCount
-	old, now := &c.before.Spec.Topics[t.OldIndex], &c.after.Spec.Topics[t.NewIndex]
+	old := &c.before.Spec.Topics[t.OldIndex]
+	now := &c.after.Spec.Topics[t.NewIndex]
 	deltas = append(deltas, addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
 	if len(c.before.producerTopics.itemIndicesByTopic[t.OldIndex]) == 0 || len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
 		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}
@@ -166,19 +171,23 @@ func (c *setupComparison) diffWriteGuarantees(was, is producerTraits, t Pair) []
 }
 
 func (c *setupComparison) compareProducerGuarantees() {
-	was, is := &c.before.producerTopics, &c.after.producerTopics
-	paired, compared := make([]bool, len(is.items)), map[Pair]bool{}
+	was := &c.before.producerTopics
+	is := &c.after.producerTopics
+	paired := make([]bool, len(is.items))
+	compared := map[Pair]bool{}
 	for _, t := range c.topicPairs {
 		compared[t] = true
 	}
 	for _, p := range matchClients(was, is, c.topicPairs) {
 		paired[p.NewIndex] = true
-		clients, t := Pair{was.clientIndexByItem[p.OldIndex], is.clientIndexByItem[p.NewIndex]}, Pair{was.topicIndexByItem[p.OldIndex], is.topicIndexByItem[p.NewIndex]}
+		clients := Pair{was.clientIndexByItem[p.OldIndex], is.clientIndexByItem[p.NewIndex]}
+		t := Pair{was.topicIndexByItem[p.OldIndex], is.topicIndexByItem[p.NewIndex]}
 		if clients.OldIndex < len(c.before.Spec.Producers) && clients.NewIndex < len(c.after.Spec.Producers) {
 			c.diff.Producers = append(c.diff.Producers, clients)
 		}
 		if !compared[t] { // The producer now writes to a different topic, so compare its old and new topics too.
-			compared[t], c.movedProducerTopicPairs = true, append(c.movedProducerTopicPairs, t)
+			compared[t] = true
+			c.movedProducerTopicPairs = append(c.movedProducerTopicPairs, t)
 			c.compareTopics(t)
 		}
 		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.OldIndex], c.after.producers[clients.NewIndex], t), func() string {
@@ -195,9 +204,11 @@ func (c *setupComparison) compareProducerGuarantees() {
 }
 
 func (c *setupComparison) compareGroupGuarantees() {
-	was, is := &c.before.groupTopics, &c.after.groupTopics
+	was := &c.before.groupTopics
+	is := &c.after.groupTopics
 	between := func(old, now int) []guaranteeDelta {
-		a, b := &c.before.groups[was.clientIndexByItem[old]], &c.after.groups[is.clientIndexByItem[now]]
+		a := &c.before.groups[was.clientIndexByItem[old]]
+		b := &c.after.groups[is.clientIndexByItem[now]]
 		if *a == *b {
 			return nil
 		}

@@ -91,7 +91,8 @@ const PropagationTime = 2 * maxProtocolStepTime
 // leader accepts until it learns of the election. A second interval covers the return of leadership
 // to the restarted broker (kafka.md A.10, KAFKA-20554).
 func (rf *ReplicaFault) LossRiskWindows(c *scenario.BrokerConfig) []TimeWindow {
-	maxLag, stopsAt := MaxFollowerLag(c), rf.StartAt
+	maxLag := MaxFollowerLag(c)
+	stopsAt := rf.StartAt
 	if rf.Kind == scenario.BrokerPause {
 		stopsAt = rf.RestartAt
 	}

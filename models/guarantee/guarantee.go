@@ -50,10 +50,12 @@ func ForScenario(spec *scenario.Spec) []Guarantee {
 	for i := range clusters {
 		clusters[i] = clusterTraitsOf(&spec.Clusters[i])
 	}
-	topics, names := make([]topicTraits, len(spec.Topics)), make([]string, len(spec.Topics))
+	topics := make([]topicTraits, len(spec.Topics))
+	names := make([]string, len(spec.Topics))
 	for i := range topics {
 		t := &spec.Topics[i]
-		topics[i], names[i] = topicTraitsOf(t, &clusters[t.Cluster]), t.Name
+		topics[i] = topicTraitsOf(t, &clusters[t.Cluster])
+		names[i] = t.Name
 		if len(clusters) > 1 {
 			names[i] = spec.Clusters[t.Cluster].Name + ":" + t.Name
 		}
@@ -70,9 +72,11 @@ func ForScenario(spec *scenario.Spec) []Guarantee {
 // addProducerGuarantees adds each producer's retry guarantees, and its write guarantees for each topic that
 // it writes to.
 func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics []topicTraits, topicNames []string, clusters []clusterTraits) {
-	producers, names := make([]producerTraits, len(spec.Producers)), make([]string, len(spec.Producers))
+	producers := make([]producerTraits, len(spec.Producers))
+	names := make([]string, len(spec.Producers))
 	for i := range producers {
-		producers[i], names[i] = producerTraitsOf(&spec.Producers[i]), spec.Producers[i].Name
+		producers[i] = producerTraitsOf(&spec.Producers[i])
+		names[i] = spec.Producers[i].Name
 	}
 	names = collapseNamesToWildcards(names, producers, wildcardLastNumber)
 	for i := range producers {
@@ -82,9 +86,11 @@ func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics
 		if p.Standby != nil {
 			written = append(slices.Clone(written), p.Standby.Topic)
 		}
-		targets, labels := make([]topicTraits, len(written)), make([]string, len(written))
+		targets := make([]topicTraits, len(written))
+		labels := make([]string, len(written))
 		for k, t := range written {
-			targets[k], labels[k] = topics[t], topicNames[t]
+			targets[k] = topics[t]
+			labels[k] = topicNames[t]
 		}
 		if len(written) > maxNamedTopics && countDistinct(labels) > maxNamedTopics {
 			labels = collapseNamesToWildcards(labels, targets, func(string) string { return "*" })
@@ -109,9 +115,11 @@ func countDistinct(names []string) int {
 
 // addGroupGuarantees adds the guarantees on which records each consumer group may skip or reprocess.
 func (l *guaranteeListBuilder) addGroupGuarantees(spec *scenario.Spec) {
-	groups, names := make([]groupTraits, len(spec.Groups)), make([]string, len(spec.Groups))
+	groups := make([]groupTraits, len(spec.Groups))
+	names := make([]string, len(spec.Groups))
 	for i := range groups {
-		groups[i], names[i] = groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Name
+		groups[i] = groupTraitsOf(&spec.Groups[i])
+		names[i] = spec.Groups[i].Name
 	}
 	names = collapseNamesToWildcards(names, groups, wildcardLastNumber)
 	for i := range groups {

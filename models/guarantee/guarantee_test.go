@@ -141,7 +141,8 @@ func TestRenamedNumberedTopicsArePairedByNumber(t *testing.T) {
 }
 
 func compareSpecs(before, after *scenario.Spec) Diff {
-	was, is := NewSetup(before), NewSetup(after)
+	was := NewSetup(before)
+	is := NewSetup(after)
 	return Compare(was, is, MatchTopics(was, is, was.AllTopicIndices(), is.AllTopicIndices(), AnySimilarity))
 }
 

@@ -76,7 +76,8 @@ func (m *matcher) addPair(before, after int) {
 // their order.
 func (m *matcher) pairByKeys(keys ...matchKeyFunc) {
 	for _, k := range keys {
-		before, after := m.before.unpairedIndices(), m.after.unpairedIndices()
+		before := m.before.unpairedIndices()
+		after := m.after.unpairedIndices()
 		if len(before) == 0 || len(after) == 0 {
 			return
 		}
@@ -126,7 +127,8 @@ func pairSplitItemsWithSources(wholes, parts *scenarioMatchState, isPart splitPr
 	if len(open) == 0 {
 		return
 	}
-	total, bySettings := 0.0, map[string]float64{}
+	total := 0.0
+	bySettings := map[string]float64{}
 	for _, p := range open {
 		total += parts.items[p].peakRateOrMemberCount
 		bySettings[parts.items[p].settingsKey] += parts.items[p].peakRateOrMemberCount
@@ -142,7 +144,8 @@ func pairSplitItemsWithSources(wholes, parts *scenarioMatchState, isPart splitPr
 		}
 		total += max(-w.unaccountedLoad, 0)
 		if w.hasUnaccountedLoad() || w.firstCounterpart != nil && w.firstCounterpart.name != w.name {
-			changed, indices = append(changed, w), append(indices, i)
+			changed = append(changed, w)
+			indices = append(indices, i)
 		}
 	}
 	for i := range changed {
@@ -338,14 +341,18 @@ type matchedTopicSet struct{ oldTopicIndices, newTopicIndices []int }
 
 func matchedTopicSetsOf(topics []Pair) []matchedTopicSet {
 	var families []matchedTopicSet
-	ofBefore, ofAfter := map[int]int{}, map[int]int{}
+	ofBefore := map[int]int{}
+	ofAfter := map[int]int{}
 	for _, t := range topics {
 		if i, split := ofBefore[t.OldIndex]; split {
-			families[i].newTopicIndices, ofAfter[t.NewIndex] = append(families[i].newTopicIndices, t.NewIndex), i
+			families[i].newTopicIndices = append(families[i].newTopicIndices, t.NewIndex)
+			ofAfter[t.NewIndex] = i
 		} else if i, merged := ofAfter[t.NewIndex]; merged {
-			families[i].oldTopicIndices, ofBefore[t.OldIndex] = append(families[i].oldTopicIndices, t.OldIndex), i
+			families[i].oldTopicIndices = append(families[i].oldTopicIndices, t.OldIndex)
+			ofBefore[t.OldIndex] = i
 		} else {
-			ofBefore[t.OldIndex], ofAfter[t.NewIndex] = len(families), len(families)
+			ofBefore[t.OldIndex] = len(families)
+			ofAfter[t.NewIndex] = len(families)
 			families = append(families, matchedTopicSet{[]int{t.OldIndex}, []int{t.NewIndex}})
 		}
 	}

@@ -30,9 +30,11 @@ func randomPipeline(seed uint64) string {
 	}
 	first := draw.IntN(len(faults))
 	second := (first + 1 + draw.IntN(len(faults)-1)) % len(faults)
-	clusters, other := "{east: {brokers: 3}}", "east"
+	clusters := "{east: {brokers: 3}}"
+	other := "east"
 	if seed%3 == 0 {
-		clusters, other = "{east: {brokers: 3}, west: {brokers: 3}}", "west"
+		clusters = "{east: {brokers: 3}, west: {brokers: 3}}"
+		other = "west"
 	}
 	return strings.ReplaceAll(fmt.Sprintf(`scenario: pipeline
 seed: %d
@@ -101,7 +103,9 @@ func checkClaims(t *testing.T, claimed, counted *result.Path, where string) (pos
 func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	cache, positive, ruledOut := &models.Cache{}, 0, 0
+	cache := &models.Cache{}
+	positive := 0
+	ruledOut := 0
 	var texts []string
 	for seed := range uint64(effort.ByTestMode(0, 24, 1000)) {
 		texts = append(texts, randomPipeline(seed))
@@ -119,7 +123,8 @@ func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 			// The result's own claims are no test, because it withdraws those that its runs disprove.
 			for i, claimed := range guarantee.ForPaths(spec) {
 				p, r := checkClaims(t, &claimed, &set.Paths[i], "the "+model+" model:\n"+text)
-				positive, ruledOut = positive+p, ruledOut+r
+				positive += p
+				ruledOut += r
 			}
 		}
 	}

@@ -122,7 +122,8 @@ func (r *route) failoverRisks(group int) (loss, duplication risk) {
 	reset := offsetResetGuarantee(&traits)
 	x, moves := r.failovers[group]
 	isMirrored := !moves || !slices.ContainsFunc(r.spec.Groups[group].Topics, func(t int) bool { return r.spec.MirrorOf(t, x.Cluster) < 0 })
-	loss.protection, duplication.protection = "the group resumes at or before its position", "the group resumes at the end of the log"
+	loss.protection = "the group resumes at or before its position"
+	duplication.protection = "the group resumes at the end of the log"
 	loss.addIf(!isMirrored, "no mirror copies the unread records to the standby")
 	for i := range r.spec.Faults {
 		f := &r.spec.Faults[i]
@@ -158,7 +159,8 @@ func (r *route) bypassesMirror(x *scenario.Failover) bool {
 func (r *route) groupLoss(group int) risk {
 	g := &r.spec.Groups[group]
 	traits := groupTraitsOf(g)
-	commit, reset := commitGuarantee(&traits), offsetResetGuarantee(&traits)
+	commit := commitGuarantee(&traits)
+	reset := offsetResetGuarantee(&traits)
 	out := risk{protection: citing("offsets are committed only after processing", &commit)}
 	out.addIf(commit.Level == 0 && g.IsShareGroup(), citing("a record is skipped after its last delivery", &commit))
 	out.addIf(commit.Level == 0 && !g.IsShareGroup(), citing("a crash skips records that were committed before processing", &commit))

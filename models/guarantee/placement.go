@@ -103,12 +103,14 @@ func maxReplicasInRacks(t *scenario.Topic, c *clusterTraits) []int {
 	}
 	var racks, perRack []int
 	for _, replicas := range t.Assignment {
-		racks, perRack = racks[:0], perRack[:0]
+		racks = racks[:0]
+		perRack = perRack[:0]
 		for _, id := range replicas {
 			at := slices.Index(racks, c.rackIndexByBroker[id-1])
 			if at < 0 {
 				at = len(racks)
-				racks, perRack = append(racks, c.rackIndexByBroker[id-1]), append(perRack, 0)
+				racks = append(racks, c.rackIndexByBroker[id-1])
+				perRack = append(perRack, 0)
 			}
 			perRack[at]++
 		}
@@ -163,8 +165,10 @@ func maxLeadersPerBroker(c *scenario.Cluster, t *scenario.Topic) int {
 	if len(racks) == 0 {
 		racks = []int{len(c.Brokers)}
 	}
-	n, brokersInRack := len(racks), racks[0]
-	gcd, rest := n, brokersInRack
+	n := len(racks)
+	brokersInRack := racks[0]
+	gcd := n
+	rest := brokersInRack
 	for rest > 0 {
 		gcd, rest = rest, gcd%rest
 	}

@@ -49,7 +49,8 @@ func TestMaxLeadersPerBrokerIsTightBound(t *testing.T) {
 		racks             string // one letter per broker, naming its rack
 		replicationFactor int
 	}{{"abc", 3}, {"aaa", 3}, {"abcabc", 3}, {"abcabc", 2}, {"abcabcabc", 3}, {"abab", 2}, {"ababa", 3}, {"ababab", 3}, {"aaaab", 2}, {"abcdef", 2}} {
-		cluster, racks := scenario.Cluster{}, strings.Split(c.racks, "")
+		cluster := scenario.Cluster{}
+		racks := strings.Split(c.racks, "")
 		for i, rack := range racks {
 			cluster.Brokers = append(cluster.Brokers, scenario.Broker{ID: i + 1, Rack: rack})
 		}

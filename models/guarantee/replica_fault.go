@@ -33,8 +33,13 @@ func MergeOverlappingFaults(faults []ReplicaFault) []ReplicaFault {
 			continue
 		}
 		last := &merged[len(merged)-1]
-		last.RestartAt, last.InSyncAt, last.StoppedBrokerCount, last.StoppedReplicaCount = max(last.RestartAt, rf.RestartAt), max(last.InSyncAt, rf.InSyncAt), last.StoppedBrokerCount+rf.StoppedBrokerCount, last.StoppedReplicaCount+rf.StoppedReplicaCount
-		last.MayAffectLeader, last.DestroysData, last.IsCompound = last.MayAffectLeader || rf.MayAffectLeader, last.DestroysData || rf.DestroysData, true
+		last.RestartAt = max(last.RestartAt, rf.RestartAt)
+		last.InSyncAt = max(last.InSyncAt, rf.InSyncAt)
+		last.StoppedBrokerCount += rf.StoppedBrokerCount
+		last.StoppedReplicaCount += rf.StoppedReplicaCount
+		last.MayAffectLeader = last.MayAffectLeader || rf.MayAffectLeader
+		last.DestroysData = last.DestroysData || rf.DestroysData
+		last.IsCompound = true
 	}
 	return merged
 }
@@ -57,11 +62,14 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 		}
 		rf.StoppedBrokerCount, rf.StoppedReplicaCount = countStoppedBrokersAndReplicas(spec, f, t)
 		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() { // Assume data loss, because automatic replacement may swap any down broker for an empty one.
-			rf.DestroysData, rf.IsCompound, rf.StoppedReplicaCount = true, true, t.ReplicationFactor
+			rf.DestroysData = true
+			rf.IsCompound = true
+			rf.StoppedReplicaCount = t.ReplicationFactor
 		}
 		switch {
 		case f.Process != nil:
-			rf.StoppedReplicaCount, rf.IsCompound = t.ReplicationFactor, true
+			rf.StoppedReplicaCount = t.ReplicationFactor
+			rf.IsCompound = true
 		case f.Duration < scenario.Forever/4 && f.Kind != scenario.RollingRestart:
 			rf.RestartAt = f.At + f.Duration
 			rf.InSyncAt = rf.RestartAt + f.Duration + maxCatchUpTime

@@ -22,7 +22,8 @@ const (
 // share an entry.
 func DescribeRetention(spec *scenario.Spec) []Guarantee {
 	s := Setup{Spec: spec, clusters: make([]clusterTraits, len(spec.Clusters))}
-	names, limits := make([]string, len(spec.Topics)), make([]string, len(spec.Topics))
+	names := make([]string, len(spec.Topics))
+	limits := make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		names[i], limits[i] = s.TopicName(i), "records are retained "+describeRetentionTime(t)
@@ -71,7 +72,8 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []guarantee
 			Description: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
 		}})
 	}
-	was, is := &before.Config, &after.Config
+	was := &before.Config
+	is := &after.Config
 	if was.RetentionTime != is.RetentionTime {
 		ms := is.RetentionTime.Milliseconds()
 		if is.RetentionTime == scenario.Forever {

@@ -18,7 +18,8 @@ func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	draw := rng.New(1, "guarantee", "retries")
-	duplicated, reordered := 0.0, 0.0
+	duplicated := 0.0
+	reordered := 0.0
 	for i := range effort.ByTestMode(0, 24, 1000) {
 		client := []string{"java", "franz-go"}[draw.IntN(2)]
 		config := []string{"acks: all", "acks: all, enable.idempotence: false", "acks: 1", "acks: 0", "acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1"}[draw.IntN(5)]

@@ -60,7 +60,8 @@ func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guara
 	if acked.Level < 2 {
 		return g
 	}
-	g.Level, g.Settings = t.maxRacksHoldingLessThanMinISR, append(slices.Clone(acked.Settings), placementSettings(t, c)...)
+	g.Level = t.maxRacksHoldingLessThanMinISR
+	g.Settings = append(slices.Clone(acked.Settings), placementSettings(t, c)...)
 	switch {
 	case len(c.brokersPerRack) == 0:
 		g.Words = noRacksText
@@ -143,16 +144,19 @@ func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guar
 	const elr = "eligible_leader_replicas=%t"
 	switch {
 	case acked.Level > 0 && t.flushesEachRecord:
-		g.Level, g.Settings = 2, []string{"flush.messages=1"}
+		g.Level = 2
+		g.Settings = []string{"flush.messages=1"}
 	case acked.Level < 2:
 		g.Words = "a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
 		return g
 	case !c.hasEligibleLeaderReplicas:
-		g.Level, g.Settings = 1, []string{fmt.Sprintf(elr, false)}
+		g.Level = 1
+		g.Settings = []string{fmt.Sprintf(elr, false)}
 		g.Words = "the last in-sync replica may lose its newest records in a power failure and still become leader"
 		return g
 	default:
-		g.Level, g.Settings = 2, append(slices.Clone(acked.Settings), fmt.Sprintf(elr, true))
+		g.Level = 2
+		g.Settings = append(slices.Clone(acked.Settings), fmt.Sprintf(elr, true))
 	}
 	g.Words = "acknowledged records survive a power failure on one machine"
 	return g
@@ -168,7 +172,8 @@ func electionGuarantee(t *topicTraits) Guarantee {
 		g.Words = "if no in-sync replica is left, an out-of-sync replica may become leader and lose acknowledged records"
 		return g
 	}
-	g.Level, g.Words = 1, "the elected leader has all committed records, unless every replica has crashed"
+	g.Level = 1
+	g.Words = "the elected leader has all committed records, unless every replica has crashed"
 	return g
 }
 
@@ -230,8 +235,10 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 			{Kind: OrderedRetries, Words: "later records may overtake a failed send that the relay repeats", Settings: []string{"source=outbox"}},
 		}
 	}
-	noDuplicates, order := Guarantee{Kind: NoDuplicates, Level: 1}, Guarantee{Kind: OrderedRetries, Level: 1}
-	noDuplicates.Words, order.Words = "retries never duplicate a record", "retries never reorder the records of a partition"
+	noDuplicates := Guarantee{Kind: NoDuplicates, Level: 1}
+	order := Guarantee{Kind: OrderedRetries, Level: 1}
+	noDuplicates.Words = "retries never duplicate a record"
+	order.Words = "retries never reorder the records of a partition"
 	switch {
 	case p.idempotence:
 		noDuplicates.Settings = []string{cite(p.names, "enable.idempotence", "true")}
@@ -240,7 +247,8 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	case !p.canRetry && !p.resendsToNewLeader:
 		noDuplicates.Settings = []string{cite(p.names, "retries", "0")}
 	default:
-		noDuplicates.Level, noDuplicates.Words = 0, "a retry may duplicate a record"
+		noDuplicates.Level = 0
+		noDuplicates.Words = "a retry may duplicate a record"
 		noDuplicates.Settings = []string{cite(p.names, "enable.idempotence", "false")}
 		if p.acks != scenario.AcksAll {
 			noDuplicates.Settings = []string{p.acksSetting()}
@@ -248,12 +256,14 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	}
 	order.Settings = noDuplicates.Settings
 	if p.acks == scenario.AcksNone || p.retriesEachSend && p.idempotence { // A send that found no connection has no sequence number yet.
-		order.Level, order.Words = 0, "a reconnect may reorder records"
+		order.Level = 0
+		order.Words = "a reconnect may reorder records"
 	}
 	if noDuplicates.Level == 0 {
 		order.Settings = slices.Compact(append(slices.Clone(noDuplicates.Settings), cite(p.names, "max.in.flight.requests.per.connection", strconv.Itoa(p.maxInFlight))))
 		if p.maxInFlight > 1 || p.resendsToNewLeader || p.retriesEachSend {
-			order.Level, order.Words = 0, "a retry may reorder records"
+			order.Level = 0
+			order.Words = "a retry may reorder records"
 		}
 	}
 	return []Guarantee{noDuplicates, order}
@@ -278,12 +288,14 @@ func groupTraitsOf(g *scenario.Group) groupTraits {
 	out := groupTraits{commitMode: g.CommitTiming(), delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
 	out.storesOffsetsEarly = g.StoresOffsetsBeforeProcessing()
 	out.isLibraryDefault = g.SkipsRecordsByDefault() && !g.Config.Librdkafka.AutoOffsetStore
-	out.names, out.deliveryLimit = namesOf(g.Vocabulary()), c.Share.DeliveryLimit
+	out.names = namesOf(g.Vocabulary())
+	out.deliveryLimit = c.Share.DeliveryLimit
 	if g.Commit == scenario.CommitBeforeProcessing { // The library may defer the commit, but not until the record is processed.
 		out.commitMode = g.Commit
 	}
 	if g.State != nil {
-		out.isStateful, out.commitInterval = true, g.State.Checkpoint
+		out.isStateful = true
+		out.commitInterval = g.State.Checkpoint
 	}
 	return out
 }
@@ -297,29 +309,35 @@ func commitGuarantee(g *groupTraits) Guarantee {
 	repeats := "if a consumer crashes, its work since the last %s (up to %s) is repeated, and no record is skipped"
 	switch {
 	case g.deliveryLimit > 0:
-		out.Level, out.Words = 0, fmt.Sprintf("records are processed in any order, and a record is skipped after %d deliveries without an acknowledgement", g.deliveryLimit)
+		out.Level = 0
+		out.Words = fmt.Sprintf("records are processed in any order, and a record is skipped after %d deliveries without an acknowledgement", g.deliveryLimit)
 		out.Settings = []string{"protocol=share", fmt.Sprintf("share.delivery.count.limit=%d", g.deliveryLimit)}
 	case g.isStateful:
 		out.Words = fmt.Sprintf(repeats, "checkpoint", format.Duration(g.commitInterval))
 		out.Settings = []string{"checkpoint=" + format.Duration(g.commitInterval)}
 	case g.delivery == scenario.ExactlyOnce:
-		out.Level, out.Words = 3, "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
+		out.Level = 3
+		out.Words = "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
 	case g.isLibraryDefault:
-		out.Level, out.Words = 0, "if a consumer crashes, the records that it is processing may be skipped, because "+g.names.Library.Name()+
+		out.Level = 0
+		out.Words = "if a consumer crashes, the records that it is processing may be skipped, because " + g.names.Library.Name() +
 			" can commit them first"
 		out.Settings = []string{"client=" + g.names.Library.Name()}
 	case g.commitMode == scenario.CommitBeforeProcessing:
-		out.Level, out.Words = 0, "if a consumer crashes, the records that it has fetched but not processed are skipped"
+		out.Level = 0
+		out.Words = "if a consumer crashes, the records that it has fetched but not processed are skipped"
 		out.Settings = []string{"commit=before_processing"}
 		if g.delivery == scenario.AtMostOnce {
 			out.Settings = []string{"delivery=at_most_once"}
 		}
 	case g.storesOffsetsEarly:
-		out.Level, out.Words = 0, "if a consumer crashes, the records that it is processing may be skipped, because librdkafka commits them in the background"
+		out.Level = 0
+		out.Words = "if a consumer crashes, the records that it is processing may be skipped, because librdkafka commits them in the background"
 		out.Settings = []string{"enable.auto.offset.store=true"}
 	case g.commitMode == scenario.CommitAfterEachPoll:
-		out.Level, out.Words = 2, "if a consumer crashes, the records of its last poll are processed again, and no record is skipped"
+		out.Level = 2
+		out.Words = "if a consumer crashes, the records of its last poll are processed again, and no record is skipped"
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
 		out.Words = fmt.Sprintf(repeats, "commit", format.Duration(g.commitInterval))
@@ -337,14 +355,18 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 	var reset string
 	switch {
 	case g.resetEarliest:
-		reset, out.Words = "earliest", "a partition without a committed offset is read from the beginning"
+		reset = "earliest"
+		out.Words = "a partition without a committed offset is read from the beginning"
 	case g.resetNone:
-		reset, out.Words = "none", "without a committed offset, the consumer stops with an error and skips nothing"
+		reset = "none"
+		out.Words = "without a committed offset, the consumer stops with an error and skips nothing"
 	case g.resetDuration > 0:
-		out.Level, reset = 1, "by_duration"
+		out.Level = 1
+		reset = "by_duration"
 		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped", format.Duration(g.resetDuration))
 	default:
-		out.Level, reset = 0, "latest"
+		out.Level = 0
+		reset = "latest"
 		out.Words = "in a partition without a committed offset, such as a new one, existing records are skipped"
 	}
 	out.Settings = []string{cite(g.names, "auto.offset.reset", reset)}

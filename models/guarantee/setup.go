@@ -32,7 +32,9 @@ type topicClients struct {
 
 func (tc *topicClients) add(client, topic int, it matchItem) {
 	tc.itemIndicesByTopic[topic] = append(tc.itemIndicesByTopic[topic], len(tc.items))
-	tc.items, tc.clientIndexByItem, tc.topicIndexByItem = append(tc.items, it), append(tc.clientIndexByItem, client), append(tc.topicIndexByItem, topic)
+	tc.items = append(tc.items, it)
+	tc.clientIndexByItem = append(tc.clientIndexByItem, client)
+	tc.topicIndexByItem = append(tc.topicIndexByItem, topic)
 }
 
 func (tc *topicClients) itemIndicesOfTopics(topics []int) []int {
@@ -46,7 +48,8 @@ func (tc *topicClients) itemIndicesOfTopics(topics []int) []int {
 // NewSetup returns an index of a scenario's topics and clients for use with Compare.
 func NewSetup(spec *scenario.Spec) *Setup {
 	s := &Setup{Spec: spec, producers: make([]producerTraits, len(spec.Producers)+len(spec.Groups))}
-	s.producerTopics.itemIndicesByTopic, s.groupTopics.itemIndicesByTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
+	s.producerTopics.itemIndicesByTopic = make([][]int, len(spec.Topics))
+	s.groupTopics.itemIndicesByTopic = make([][]int, len(spec.Topics))
 	for i := range spec.Clusters {
 		s.clusters = append(s.clusters, clusterTraitsOf(&spec.Clusters[i]))
 	}
@@ -97,7 +100,8 @@ func (s *Setup) addTopic(index int) {
 		it.peakRateOrMemberCount += s.producerTopics.items[u].peakRateOrMemberCount
 	}
 	it.peakRateOrMemberCount = roundLoad(it.peakRateOrMemberCount)
-	name, settings := func(c *matchItem) string { return c.name }, func(c *matchItem) string { return c.settingsKey }
+	name := func(c *matchItem) string { return c.name }
+	settings := func(c *matchItem) string { return c.settingsKey }
 	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name), s.groupTopics.joinClientAttribute(index, name)
 	traits := s.topics[index]
 	traits.clusterIndex = 0 // Clear the cluster index, so that reordering the clusters does not change the settings key.

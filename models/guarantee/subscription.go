@@ -10,7 +10,8 @@ const Subscription = "subscription"
 // subscribe to the topic that now receives its records, for example after a topic split.
 // c.diff.Groups must already hold the paired groups.
 func (c *setupComparison) compareSubscriptions(topics []Pair) {
-	successors, origins := map[int][]int{}, map[int][]int{}
+	successors := map[int][]int{}
+	origins := map[int][]int{}
 	for _, p := range c.diff.Groups {
 		successors[p.OldIndex], origins[p.NewIndex] = append(successors[p.OldIndex], p.NewIndex), append(origins[p.NewIndex], p.OldIndex)
 	}

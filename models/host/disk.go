@@ -138,7 +138,8 @@ func (d *Disk) addDirtyBytes(s int, bytes float64) float64 {
 // ThrottleRatio returns the multiple of the disk's speed to which Linux limits writers while the given
 // bytes are dirty. It is +Inf up to the throttle threshold.
 func (d *Disk) ThrottleRatio(dirty float64) float64 {
-	threshold, limit := float64(dirtyThrottleRatio*d.pageCacheBytes), float64(dirtyLimitRatio*d.pageCacheBytes)
+	threshold := float64(dirtyThrottleRatio * d.pageCacheBytes)
+	limit := float64(dirtyLimitRatio * d.pageCacheBytes)
 	if dirty <= threshold {
 		return math.Inf(1)
 	}

@@ -75,13 +75,18 @@ func (n *naiveDisk) tick(now sim.Time, base, burst, capacity float64) {
 // credit and concurrent reads.
 func TestDiskMatchesTickSimulation(t *testing.T) {
 	h := testHardware()
-	h.DiskBurst, h.DiskCredit = 200e6, 2*time.Second
+	h.DiskBurst = 200e6
+	h.DiskCredit = 2 * time.Second
 	const capacity = 100e6 * 2
 	d := NewDisk(h, 1, 0)
 	naive := naiveDisk{burstCredit: capacity}
 	random := rng.New(1, "disk", "twin")
-	next, now := sim.Time(0), sim.Time(0)
-	worst, passed, aged, lowest := 0.0, 0, 0, float64(capacity)
+	next := sim.Time(0)
+	now := sim.Time(0)
+	worst := 0.0
+	passed := 0
+	aged := 0
+	lowest := float64(capacity)
 	for now < 400*second {
 		for next <= now {
 			b := unit.Bytes(random.IntN(15_000_000))

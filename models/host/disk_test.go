@@ -71,7 +71,8 @@ func TestBackgroundWritebackStartsAtTenPercentDirty(t *testing.T) {
 func TestWritersAreThrottledToDiskSpeed(t *testing.T) {
 	d := NewDisk(testHardware(), 1, 0)
 	const chunk = 1 * unit.MB
-	now, stalled := sim.Time(0), sim.Time(0)
+	now := sim.Time(0)
+	stalled := sim.Time(0)
 	var at20, at60 unit.Bytes
 	for now < 60*second {
 		done := d.Append(now, 0, chunk)
@@ -146,7 +147,8 @@ func TestReadsCompeteWithWriteback(t *testing.T) {
 	if done := d.Read(second, 2*unit.MB); done != second+sim.Time(20*time.Millisecond) {
 		t.Errorf("beside writing 2 MB end after %v, want twice 10 ms", done.Sub(second))
 	}
-	before, at := d.SyncedUpTo(second, 0), second+sim.Time(20*time.Millisecond)
+	before := d.SyncedUpTo(second, 0)
+	at := second + sim.Time(20*time.Millisecond)
 	if got := d.SyncedUpTo(at, 0) - before; got < unit.MB-1 || got > unit.MB+1 {
 		t.Errorf("%d bytes written beside the read, want half of 2 MB", got)
 	}
@@ -187,7 +189,8 @@ func TestPowerLossKeepsOnlySyncedBytes(t *testing.T) {
 
 func TestDiskSpeedFollowsBurstCreditAndSlowdown(t *testing.T) {
 	h := testHardware()
-	h.DiskBurst, h.DiskCredit = 300e6, time.Second
+	h.DiskBurst = 300e6
+	h.DiskCredit = time.Second
 	d := NewDisk(h, 1, 0)
 	d.Append(0, 0, 200*unit.MB)
 	// 100 MB are above the writeback threshold. They are written at the burst rate of 300 MB/s,
@@ -213,7 +216,8 @@ func TestSharedDiskSplitsThroughputProportionally(t *testing.T) {
 	d := NewDisk(testHardware(), 2, 0)
 	d.Append(0, 0, 300*unit.MB)
 	d.Append(0, 1, 100*unit.MB) // Now 400 MB of the 2 GB cache are dirty, 200 MB above the writeback threshold.
-	first, other := d.SyncedUpTo(second, 0), d.SyncedUpTo(second, 1)
+	first := d.SyncedUpTo(second, 0)
+	other := d.SyncedUpTo(second, 1)
 	if total := first + other; total < 100*unit.MB-2 || total > 100*unit.MB {
 		t.Errorf("%d bytes in a second, want 100 MB", total)
 	}
@@ -231,14 +235,16 @@ func TestDiskInvariantsUnderRandomOperations(t *testing.T) {
 		streams := 1 + random.IntN(3)
 		h := testHardware()
 		if random.Bernoulli(0.5) {
-			h.DiskBurst, h.DiskCredit = 250e6, 2*time.Second
+			h.DiskBurst = 250e6
+			h.DiskCredit = 2 * time.Second
 		}
 		d := NewDisk(h, streams, random.UniformDuration(0, flusherPeriod))
 		polled := d // copy of the disk that is also queried between operations
 		now := sim.Time(0)
 		appended := make([]unit.Bytes, streams)
 		synced := make([]unit.Bytes, streams)
-		fsyncs, doneBefore := false, sim.Time(0)
+		fsyncs := false
+		doneBefore := sim.Time(0)
 		for range 400 {
 			now = now.Add(random.ExpDuration(time.Duration(1+random.IntN(300)) * time.Millisecond))
 			for i := range streams {

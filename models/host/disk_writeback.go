@@ -14,15 +14,19 @@ func (s *brokerLogDiskState) dirtyBytes() float64 {
 // markClean clears the dirty state of the broker's log, because all of its bytes have been either
 // persisted or lost.
 func (s *brokerLogDiskState) markClean() {
-	s.syncedUpTo, s.writebackUpTo, s.bytesFsyncedOutOfOrder = s.appendedBytes, s.appendedBytes, 0
+	s.syncedUpTo = s.appendedBytes
+	s.writebackUpTo = s.appendedBytes
+	s.bytesFsyncedOutOfOrder = 0
 }
 
 // writeBack persists the given fraction of the bytes scheduled for writeback, oldest first. It
 // skips bytes that an fsync has already persisted, which are assumed to be spread evenly.
 func (s *brokerLogDiskState) writeBack(fraction float64) {
-	bytes, passed := s.pendingWritebackBytes(), s.writebackUpTo-s.syncedUpTo
+	bytes := s.pendingWritebackBytes()
+	passed := s.writebackUpTo - s.syncedUpTo
 	if fraction < 1 {
-		bytes, passed = fraction*bytes, fraction*passed
+		bytes = fraction * bytes
+		passed = fraction * passed
 		s.syncedUpTo += passed
 	} else {
 		s.syncedUpTo = s.writebackUpTo

@@ -83,7 +83,8 @@ func (r *brokerResources) advanceWarmup(now sim.Time) {
 }
 
 func (r *brokerResources) setWarmup(extraRequestCost, compilerSlowdown float64) {
-	r.requestCostFactor, r.compilerSlowdownFactor = 1+extraRequestCost, compilerSlowdown
+	r.requestCostFactor = 1 + extraRequestCost
+	r.compilerSlowdownFactor = compilerSlowdown
 	r.updateCPUSlowdown()
 }
 

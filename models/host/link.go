@@ -106,7 +106,8 @@ func (l *Link) BusyTime(now sim.Time) time.Duration {
 // DropQueued discards everything that is queued at now, as happens when the machine fails.
 func (l *Link) DropQueued(now sim.Time) {
 	l.busyTime = l.BusyTime(now)
-	l.idleAt, l.lastSmallMessageSentAt = min(l.idleAt, now), min(l.lastSmallMessageSentAt, now)
+	l.idleAt = min(l.idleAt, now)
+	l.lastSmallMessageSentAt = min(l.lastSmallMessageSentAt, now)
 	l.largeMessageFinishTimes = [maxTrackedLargeMessages]sim.Time{}
 }
 

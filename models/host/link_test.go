@@ -64,9 +64,11 @@ func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 	link := NewLink(base, burst, credit)
 	random := rng.New(1, "link", "twin")
 	level := (burst - base) * credit.Seconds()
-	capacity, lowest := level, level
+	capacity := level
+	lowest := level
 	queued := 0.0 // bytes queued in the tick simulation
-	now, next := sim.Time(0), sim.Time(0)
+	now := sim.Time(0)
+	next := sim.Time(0)
 	worst := time.Duration(0)
 	var departures []sim.Time // departure times of the queued messages, as calculated by Link.Send
 	var remaining []float64   // for each queued message, the bytes to send until it has left
@@ -98,7 +100,8 @@ func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 		}
 		for len(remaining) > 0 && remaining[0] <= 1e-3 {
 			worst = max(worst, departures[0].Sub(now).Abs())
-			departures, remaining = departures[1:], remaining[1:]
+			departures = departures[1:]
+			remaining = remaining[1:]
 		}
 	}
 	// The tick simulation is up to one tick late each time the queue empties. When credit runs out

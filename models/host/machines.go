@@ -51,32 +51,40 @@ func (m *Machines) AddCluster(brokers []scenario.Broker) {
 func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 	h := brokers[b].Hardware
 	first, sharers, place := scenario.BrokersWithSameHardware(brokers, b)
-	first, b = len(m.brokers)-b+first, len(m.brokers)
+	first = len(m.brokers) - b + first
+	b = len(m.brokers)
 	next := brokerResources{hardware: h, hasDedicatedCPU: !h.CPUShared, hasDedicatedNetwork: !h.NetworkShared}
 	next.cpuPerByte = float64(h.CPUPerMB) / float64(unit.MB)
 	switch {
 	case h.CPUShared && first < b:
-		next.cpu, next.firstBrokerSharingCPU = m.brokers[first].cpu, first
+		next.cpu = m.brokers[first].cpu
+		next.firstBrokerSharingCPU = first
 	default:
-		next.cpu, next.firstBrokerSharingCPU = &cpuCores{ServerPool: NewServerPool(h.Cores)}, b
+		next.cpu = &cpuCores{ServerPool: NewServerPool(h.Cores)}
+		next.firstBrokerSharingCPU = b
 	}
-	next.networkThreads, next.ioThreads = new(NewServerPool(h.Cores)), new(NewServerPool(h.Cores))
+	next.networkThreads = new(NewServerPool(h.Cores))
+	next.ioThreads = new(NewServerPool(h.Cores))
 	switch {
 	case h.NetworkShared && first < b:
-		next.inbound, next.outbound = m.brokers[first].inbound, m.brokers[first].outbound
+		next.inbound = m.brokers[first].inbound
+		next.outbound = m.brokers[first].outbound
 	default:
 		link := NewLink(h.NetworkBase, h.NetworkBurst, h.NetworkCredit)
-		next.inbound, next.outbound = new(link), new(link)
+		next.inbound = new(link)
+		next.outbound = new(link)
 	}
 	switch {
 	case h.DiskShared && first < b:
-		next.disk, next.logIndexOnDisk = m.brokers[first].disk, place
+		next.disk = m.brokers[first].disk
+		next.logIndexOnDisk = place
 	case h.DiskShared:
 		next.disk = new(NewDisk(h, sharers, 0))
 	default:
 		next.disk = new(NewDisk(h, 1, 0))
 	}
-	cores, used := float64(h.Cores), h.BackgroundCPUCores(sharers)
+	cores := float64(h.Cores)
+	used := h.BackgroundCPUCores(sharers)
 	if used >= cores {
 		panic(fmt.Sprintf("host: %g of %g processors always in use", used, cores))
 	}

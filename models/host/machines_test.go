@@ -14,7 +14,10 @@ import (
 // disk.
 func colocatedBrokers() []scenario.Broker {
 	h := testHardware()
-	h.Cores, h.CPUShared, h.NetworkShared, h.DiskShared = 2, true, true, true
+	h.Cores = 2
+	h.CPUShared = true
+	h.NetworkShared = true
+	h.DiskShared = true
 	brokers := make([]scenario.Broker, 3)
 	for i := range brokers {
 		brokers[i] = scenario.Broker{ID: i + 1, Hardware: h}
@@ -75,7 +78,9 @@ func TestDedicatedMachinesDoNotInterfere(t *testing.T) {
 
 func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 	h := testHardware()
-	h.Cores, h.CPUPerMB, h.CPUPerRequest = 2, 6*time.Millisecond, 60*time.Microsecond
+	h.Cores = 2
+	h.CPUPerMB = 6 * time.Millisecond
+	h.CPUPerRequest = 60 * time.Microsecond
 	m := newMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCPUTime(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost of a request of 500 KB: %v, want %v", got, want)
@@ -115,7 +120,8 @@ func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 // machine where other processes use half a core. Only the broker's second may be counted.
 func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
 	h := testHardware()
-	h.Cores, h.CPUOther = 2, 0.5
+	h.Cores = 2
+	h.CPUOther = 0.5
 	m := newMachines([]scenario.Broker{{Hardware: h}})
 	m.RunOnIOThread(0, 0, time.Duration(float64(time.Second)*m.CPUSlowdown(0)))
 	m.RunColocatedClientWork(0, 0, time.Second)
@@ -163,7 +169,9 @@ func TestMachinesDoNotAllocate(t *testing.T) {
 // the 30 to 35 s of data that the flusher has not yet written back.
 func TestPowerLossLoses30To35SecondsOfAppends(t *testing.T) {
 	h := testHardware()
-	h.DiskWrite, h.DiskBurst, h.PageCache = 667e6, 667e6, 49*unit.GiB
+	h.DiskWrite = 667e6
+	h.DiskBurst = 667e6
+	h.PageCache = 49 * unit.GiB
 	for phase := time.Duration(0); phase < flusherPeriod; phase += 500 * time.Millisecond {
 		d := NewDisk(h, 1, phase)
 		now := sim.Time(0)
@@ -216,7 +224,8 @@ func newMachines(brokers []scenario.Broker) (m Machines) {
 
 func TestClustersShareNoMachine(t *testing.T) {
 	brokers := colocatedBrokers()
-	m, second := newMachines(brokers), len(brokers)
+	m := newMachines(brokers)
+	second := len(brokers)
 	m.AddCluster(brokers)
 	got := [...]int{m.SharedCPUID(1), m.SharedCPUID(second), m.SharedCPUID(second + 1)}
 	if got != [...]int{0, second, second} {

@@ -48,7 +48,8 @@ func (p *ServerPool) Serve(now sim.Time, work time.Duration) (start, end sim.Tim
 // ServeOnBothPools runs work that needs a server from each pool at the same time, such as a thread and a
 // core. The work starts when both are available. A server that waits for the other counts as busy.
 func ServeOnBothPools(p, q *ServerPool, now sim.Time, work time.Duration) (start, end sim.Time) {
-	pFreeAt, qFreeAt := p.AvailableAt(now), q.AvailableAt(now)
+	pFreeAt := p.AvailableAt(now)
+	qFreeAt := q.AvailableAt(now)
 	start = max(pFreeAt, qFreeAt)
 	end = endOfWork(start, work)
 	p.occupyServer(pFreeAt, end)
@@ -66,7 +67,8 @@ func endOfWork(start sim.Time, work time.Duration) sim.Time {
 // occupyServer marks the first server to become free as busy during the interval [from, until).
 func (p *ServerPool) occupyServer(from, until sim.Time) {
 	p.totalAssignedWorkTime += until.Sub(from)
-	hole, first := p.first, p.first+1
+	hole := p.first
+	first := p.first + 1
 	if first == p.serverCount {
 		first = 0
 	}
@@ -78,9 +80,11 @@ func (p *ServerPool) occupyServer(from, until sim.Time) {
 		if p.serverFreeAt[before] <= until {
 			break
 		}
-		p.serverFreeAt[hole], hole = p.serverFreeAt[before], before
+		p.serverFreeAt[hole] = p.serverFreeAt[before]
+		hole = before
 	}
-	p.serverFreeAt[hole], p.first = until, first
+	p.serverFreeAt[hole] = until
+	p.first = first
 }
 
 // BusyTime returns the busy time up to now, summed over all servers. The utilization of an interval

@@ -37,7 +37,8 @@ const (
 func (q queueModel) run() queueStats {
 	var engine sim.Engine
 	pool := NewServerPool(q.serverCount)
-	arrivals, services := rng.New(q.seed, "queue", "arrivals"), rng.New(q.seed, "queue", "services")
+	arrivals := rng.New(q.seed, "queue", "arrivals")
+	services := rng.New(q.seed, "queue", "services")
 	gap := time.Duration(float64(meanServiceTime) / q.offeredLoad)
 	perBatch := q.arrivalCount / arrivalBatchCount
 	var s queueStats
@@ -64,14 +65,20 @@ func (q queueModel) run() queueStats {
 		if n%perBatch == 0 {
 			if n > perBatch {
 				k := float64(perBatch)
-				s.meanWait, s.meanTimeInSystem = append(s.meanWait, wait/k), append(s.meanTimeInSystem, sojourn/k)
-				s.waitedFraction, s.rejectedFraction = append(s.waitedFraction, waited/k), append(s.rejectedFraction, lost/k)
+				s.meanWait = append(s.meanWait, wait/k)
+				s.meanTimeInSystem = append(s.meanTimeInSystem, sojourn/k)
+				s.waitedFraction = append(s.waitedFraction, waited/k)
+				s.rejectedFraction = append(s.rejectedFraction, lost/k)
 				// Little's law converts the total time that requests spent in the system into the
 				// mean number of requests in it. Requests that straddle two batches cause a small
 				// error, which the variance between batches includes.
 				s.meanRequestsInSystem = append(s.meanRequestsInSystem, sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
 			}
-			wait, sojourn, waited, lost, begun = 0, 0, 0, 0, now
+			wait = 0
+			sojourn = 0
+			waited = 0
+			lost = 0
+			begun = now
 		}
 		engine.Schedule(engine.Now().Add(arrivals.ExpDuration(gap)), 1, 0, 0)
 	}
@@ -83,7 +90,8 @@ func (q queueModel) run() queueStats {
 func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, precision float64) {
 	t.Helper()
 	n := float64(len(batchMeans))
-	mean, square := 0.0, 0.0
+	mean := 0.0
+	square := 0.0
 	for _, x := range batchMeans {
 		mean += x / n
 	}
@@ -139,7 +147,8 @@ func TestPoolIsFirstComeFirstServed(t *testing.T) {
 	for servers := 1; servers <= 20; servers++ {
 		pool := NewServerPool(servers)
 		naive := make([]sim.Time, servers)
-		now, given := sim.Time(0), time.Duration(0)
+		now := sim.Time(0)
+		given := time.Duration(0)
 		for range 2000 {
 			now = now.Add(random.ExpDuration(time.Millisecond))
 			work := random.ExpDuration(time.Duration(servers) * time.Millisecond)
@@ -183,7 +192,9 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 func TestRequestWaitsForBothThreadAndCore(t *testing.T) {
 	// With two threads on four cores, the third request waits for a thread although a core is idle.
 	// Another thread pool may use that core meanwhile.
-	threads, others, processors := NewServerPool(2), NewServerPool(4), NewServerPool(4)
+	threads := NewServerPool(2)
+	others := NewServerPool(4)
+	processors := NewServerPool(4)
 	for i, want := range []sim.Time{0, 0, 10, 10} {
 		if start, _ := ServeOnBothPools(&threads, &processors, 0, 10); start != want {
 			t.Errorf("request %d begins at %d, want %d", i, start, want)

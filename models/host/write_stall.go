@@ -49,7 +49,8 @@ func (s *WriteStalls) Stratify(index, count int, duration time.Duration) {
 // currentLength returns the length of the latest stall. A stratified stall has the mean length of its
 // stratum, because the middle of the highest stratum would understate the tail.
 func (s *WriteStalls) currentLength(h *scenario.Hardware) time.Duration {
-	points, sum := 1, time.Duration(0)
+	points := 1
+	sum := time.Duration(0)
 	if s.stratumWidth > 0 {
 		points = 32
 	}

@@ -106,8 +106,10 @@ func (o *Outcome) WithoutLateFlushes(g GroupOutcome) GroupOutcome {
 		return g
 	}
 	period := o.Backlog.FlushPeriod()
-	first, last := o.ProduceStall.To+period.From, o.ProduceStall.To+period.To
-	g.DeliveryDelays, g.VisibleLagIntervals = slices.Clone(g.DeliveryDelays), slices.Clone(g.VisibleLagIntervals)
+	first := o.ProduceStall.To + period.From
+	last := o.ProduceStall.To + period.To
+	g.DeliveryDelays = slices.Clone(g.DeliveryDelays)
+	g.VisibleLagIntervals = slices.Clone(g.VisibleLagIntervals)
 	for i, d := range g.DeliveryDelays {
 		if d.From >= first || d.To <= first || d.To > last+maxHealthyResponseGap {
 			continue
@@ -119,7 +121,8 @@ func (o *Outcome) WithoutLateFlushes(g GroupOutcome) GroupOutcome {
 		if g.VisibleLagIntervals[i].duration() > maxHealthyResponseGap { // A deposed leader keeps answering a late consumer.
 			resume = d.To
 		}
-		g.DeliveryDelays[i].To, g.VisibleLagIntervals[i] = resume, TimeInterval{min(first, g.VisibleLagIntervals[i].From), resume}
+		g.DeliveryDelays[i].To = resume
+		g.VisibleLagIntervals[i] = TimeInterval{min(first, g.VisibleLagIntervals[i].From), resume}
 	}
 	return g
 }

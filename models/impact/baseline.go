@@ -72,7 +72,8 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 		k = s.withRealLoad(k, s.representedRate(topic, sampled, rate))
 	}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
-		spec, description := s.baselineSpec(&k), "a healthy cluster"
+		spec := s.baselineSpec(&k)
+		description := "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
 			description = "writes while replicas catch up"
@@ -103,7 +104,8 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 // baselineSpec returns the scaled-down scenario of a baseline.
 func (s *Sampler) baselineSpec(k *sampleKey) *scenario.Spec {
 	spec := s.reducedSpec(k)
-	spec.Replications, spec.Duration = s.baselineRuns(), baselineWarmup+baselineDuration
+	spec.Replications = s.baselineRuns()
+	spec.Duration = baselineWarmup + baselineDuration
 	return spec
 }
 
@@ -119,7 +121,8 @@ func (s *Sampler) withRealLoad(k sampleKey, rate unit.Rate) sampleKey {
 	if !clients.drawsRanges || rate <= 0 {
 		return k
 	}
-	budget, busier := max(maxWorkAtRealLoad, batch.EstimateWork(s.baselineSpec(&k))), k
+	budget := max(maxWorkAtRealLoad, batch.EstimateWork(s.baselineSpec(&k)))
+	busier := k
 	busier.log2Rate = int(math.Round(clients.log2Rate(rate)))
 	for s.lowerRateToCapacity(&busier); busier.log2Rate >= k.log2Rate; busier.log2Rate-- {
 		busier.realRateFraction = min(math.Sqrt2, roundToPowerOfSqrt2(float64(busier.rate()/rate)))
@@ -153,7 +156,8 @@ func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline 
 		scaled.LatencyWaitsByProducer = append(scaled.LatencyWaitsByProducer, LatencyWaits{b.LatencyWaitsByProducer[kind].samples, c.names})
 	}
 	for _, kind := range c.configIndexByGroup {
-		scaled.DeliveryLatencyByGroup, scaled.LagTimeByGroup = append(scaled.DeliveryLatencyByGroup, b.DeliveryLatencyByGroup[kind]), append(scaled.LagTimeByGroup, b.LagTimeByGroup[kind])
+		scaled.DeliveryLatencyByGroup = append(scaled.DeliveryLatencyByGroup, b.DeliveryLatencyByGroup[kind])
+		scaled.LagTimeByGroup = append(scaled.LagTimeByGroup, b.LagTimeByGroup[kind])
 		scaled.MeanLagRecordsByGroup = append(scaled.MeanLagRecordsByGroup, b.MeanLagRecordsByGroup[kind]*factor)
 		scaled.WaitsByGroup = append(scaled.WaitsByGroup, b.WaitsByGroup[kind].withNames(c.names))
 		unread := b.unconsumedRecordsByGroup[kind]

@@ -32,7 +32,8 @@ func TestBaselineOfBusyTopicHasRealRatePerInstance(t *testing.T) {
 	if got := float64(p.Rate.Peak) / float64(p.Instances); !(math.Abs(got-ratePerPartition*48/24) < 1) {
 		t.Errorf("an instance sends %.0f records/s", got)
 	}
-	k.realRateFraction, k.log2Rate = 0, minLog2Rate
+	k.realRateFraction = 0
+	k.log2Rate = minLog2Rate
 	if busyTopicSampler(t, "4800/s").withRealLoad(k, 100).realRateFraction != 0 {
 		t.Error("a topic with single records is sampled at its real load")
 	}

@@ -61,7 +61,8 @@ func (l fetcherLoads) busiest() (highest, mean float64) {
 		byLeader[fetcher[0]] = max(byLeader[fetcher[0]], load)
 	}
 	for _, load := range slices.Sorted(maps.Values(byLeader)) {
-		highest, mean = load, mean+load/float64(len(byLeader))
+		highest = load
+		mean += load / float64(len(byLeader))
 	}
 	return highest, mean
 }
@@ -69,7 +70,8 @@ func (l fetcherLoads) busiest() (highest, mean float64) {
 // BusiestFetcherLoad returns the bytes/s that the cluster's busiest replica fetcher must carry, and the
 // mean of that figure over the leaders.
 func (d *Degradation) BusiestFetcherLoad(spec *scenario.Spec) (highest, mean float64) {
-	loads, threads := fetcherLoads{}, spec.Clusters[d.ClusterIndex].Config.ReplicaFetchers
+	loads := fetcherLoads{}
+	threads := spec.Clusters[d.ClusterIndex].Config.ReplicaFetchers
 	for i := range d.Writers {
 		w := &d.Writers[i]
 		t := &d.Topics[w.Topic]
@@ -107,7 +109,8 @@ func (r *reducedDegradation) simulatedFetcherLoad(threads int) (highest, mean fl
 func (r *reducedDegradation) busiestLeaderUtilization(placementOf func(topic int) [][]int) float64 {
 	sent := make([]float64, len(r.roles))
 	for i := range r.Writers {
-		w, groups := &r.Writers[i], 0
+		w := &r.Writers[i]
+		groups := 0
 		for g := range r.spec.Groups {
 			if slices.Contains(r.spec.Groups[g].Topics, w.Topic) {
 				groups++
@@ -140,17 +143,21 @@ func (r *reducedDegradation) matchBusiestFetcher() {
 	config := &r.spec.Clusters[0].Config
 	wanted, wantedMean := r.BusiestFetcherLoad(r.full)
 	threadCounts := []int{config.ReplicaFetchers}
-	if n := config.ReplicaFetchers; !r.affordsRealPlacement() {
+	if !r.affordsRealPlacement() {
+		n := config.ReplicaFetchers
 		threadCounts = append(threadCounts, n+1, max(1, n-1), (n+1)/2, 2*n+1, 1)
 	}
-	best, smallestError := uint64(0), math.Inf(1)
+	best := uint64(0)
+	smallestError := math.Inf(1)
 	for n := uint64(0); n < placements && smallestError > tolerance*wanted; n++ {
 		r.placeTopics(r.spec.Seed + n)
 		for _, threads := range threadCounts {
 			highest, mean := r.simulatedFetcherLoad(threads)
 			e := max(math.Abs(highest-wanted), math.Abs(mean-wantedMean), wanted*r.networkError())
 			if e < smallestError && smallestError > tolerance*wanted {
-				best, config.ReplicaFetchers, smallestError = n, threads, e
+				best = n
+				config.ReplicaFetchers = threads
+				smallestError = e
 			}
 		}
 	}

@@ -34,7 +34,8 @@ type topicClients struct {
 
 // clientsByTopic returns the clients of each topic of spec.
 func clientsByTopic(spec *scenario.Spec) []topicClients {
-	topics, forwarders := make([]topicClients, len(spec.Topics)), make([]*scenario.Producer, len(spec.Topics))
+	topics := make([]topicClients, len(spec.Topics))
+	forwarders := make([]*scenario.Producer, len(spec.Topics))
 	for i := range spec.Groups {
 		if w := spec.Groups[i].Writer; w != nil {
 			forwarders[w.Topic] = clientrules.WithUnlimitedRetries(w)
@@ -47,7 +48,10 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 		for _, i := range producers {
 			p := spec.Producers[i]
 			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {
-				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
+				p.Client = w.Client
+				p.Config = w.Config
+				p.Instances = w.Instances
+				p.CommitEvery = w.CommitEvery
 				topics[t].isForwardedTo = true
 			}
 			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: estimatePeakRate(spec, &spec.Producers[i]) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
@@ -69,20 +73,32 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 // addProducer adds p with an unbounded buffer, no delivery timeout and no quota, because the flow
 // model accounts for those limits itself.
 func (c *topicClients) addProducer(p scenario.Producer) {
-	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options, p.Zones = "", 0, nil, nil, nil, nil, nil
-	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
-	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
+	p.Name = ""
+	p.Topic = 0
+	p.Topics = nil
+	p.Standby = nil
+	p.Settings = nil
+	p.Options = nil
+	p.Zones = nil
+	p.Config.BufferMemory = scenario.Unbounded
+	p.Config.BufferRecords = scenario.Unbounded
+	p.Config.MaxBlock = scenario.Forever
+	p.Config.DeliveryTimeout = scenario.Forever
+	p.Config.Quota = scenario.Quota{}
 	p.Location = nil // A sample has one cluster, and the flow model adds the links.
 	// The flow model sends the failed records of an outbox again.
-	p.HasOutbox, p.CheckpointInterval = false, 0
+	p.HasOutbox = false
+	p.CheckpointInterval = 0
 	if p.Arrivals == scenario.SendPerServiceCall { // Use Poisson arrivals, because the scaled-down scenario has no service calls to trigger sends.
 		p.Arrivals = scenario.PoissonArrivals
 	}
 	if p.Keys.Count > 0 {
-		p.Keys, p.Sessions = scenario.KeyDistribution{Count: evenSpreadKeyCount}, nil
+		p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
+		p.Sessions = nil
 	}
 	kind := slices.IndexFunc(c.distinctProducerConfigs, func(o scenario.Producer) bool {
-		o.Instances, o.Rate = p.Instances, p.Rate
+		o.Instances = p.Instances
+		o.Rate = p.Rate
 		return reflect.DeepEqual(o, p)
 	})
 	if kind < 0 {
@@ -108,21 +124,36 @@ const evenSpreadKeyCount = 10_000
 // addGroup adds the consumer group g to the topic's clients, with zero processing time and a
 // session timeout that never expires.
 func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
-	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
-	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
-	g.Concurrency, g.MembersAreConsumers, g.Zones, g.Windows = 0, false, nil, nil
+	g.Name = ""
+	g.Cluster = 0
+	g.Topics = []int{0}
+	g.Members = 0
+	g.Settings = nil
+	g.Autoscaler = nil
+	g.Startup = 0
+	g.Forward = nil
+	g.Writer = nil
+	g.State = nil
+	g.Nodes = nil
+	g.Concurrency = 0
+	g.MembersAreConsumers = false
+	g.Zones = nil
+	g.Windows = nil
 	makeReadable(&g)
 	if g.Delivery == scenario.ExactlyOnce { // Without its producer, the group commits each poll directly.
 		g.Delivery = 0
 	}
 	g.Processing = scenario.Processing{Distribution: scenario.FixedDistribution, Threads: 1}
-	g.Config.SessionTimeout, g.WorkerSession, g.Config.Quota = unreachableSessionTimeout, 0, scenario.Quota{}
+	g.Config.SessionTimeout = unreachableSessionTimeout
+	g.WorkerSession = 0
+	g.Config.Quota = scenario.Quota{}
 	kind := 0
 	for kind < len(c.distinctConsumerGroups) && (c.needsShortFetches[kind] != needsShortFetches || !reflect.DeepEqual(c.distinctConsumerGroups[kind], g)) {
 		kind++
 	}
 	if kind == len(c.distinctConsumerGroups) {
-		c.distinctConsumerGroups, c.needsShortFetches = append(c.distinctConsumerGroups, g), append(c.needsShortFetches, needsShortFetches)
+		c.distinctConsumerGroups = append(c.distinctConsumerGroups, g)
+		c.needsShortFetches = append(c.needsShortFetches, needsShortFetches)
 	}
 	c.configIndexByGroup = append(c.configIndexByGroup, kind)
 	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)
@@ -132,7 +163,8 @@ func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
 // blocks such a group itself.
 func makeReadable(g *scenario.Group) {
 	if g.Config.ResetNone {
-		g.Config.ResetNone, g.Config.ResetEarliest = false, true
+		g.Config.ResetNone = false
+		g.Config.ResetEarliest = true
 	}
 }
 

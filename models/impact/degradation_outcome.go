@@ -121,7 +121,8 @@ func (r *reducedDegradation) measuredSeconds() float64 {
 }
 
 func (r *reducedDegradation) summarize(out result.Replication, partitions []batch.PartitionThroughput) *degradationSample {
-	s, runs := new(degradationSample), []baselineRun{{result: out}}
+	s := new(degradationSample)
+	runs := []baselineRun{{result: out}}
 	for g := range r.spec.Groups {
 		label := metricname.OfGroup(r.spec.Groups[g].Name)
 		s.groups = append(s.groups, sampledGroup{
@@ -143,11 +144,14 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()), UnderMinISRFraction: min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
 			}
 			if replication.UnderReplicatedFraction == 0 && r.isLagBoundedByAcks(t, &x.Replicated) {
-				replication.FollowerDeficit, replication.CommitDeficit = 0, 0
+				replication.FollowerDeficit = 0
+				replication.CommitDeficit = 0
 			}
-			topic.partitions, topic.longestWriteStall = append(topic.partitions, replication), max(topic.longestWriteStall, x.LongestWriteStall)
+			topic.partitions = append(topic.partitions, replication)
+			topic.longestWriteStall = max(topic.longestWriteStall, x.LongestWriteStall)
 			if !r.AfterISRShrink {
-				topic.onsetStall, topic.stallWait = max(topic.onsetStall, x.LongestWarmupStall), longerWait(topic.stallWait, x.WarmupStallWait)
+				topic.onsetStall = max(topic.onsetStall, x.LongestWarmupStall)
+				topic.stallWait = longerWait(topic.stallWait, x.WarmupStallWait)
 			}
 			leader := &topic.leaders[replicas[0]-1]
 			leader.addPartition(x)
@@ -159,7 +163,8 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 		for b := range topic.leaders {
 			topic.leaders[b].measureWriteQueues()
 		}
-		s.topics, partitions = append(s.topics, topic), partitions[r.spec.Topics[t].Partitions:]
+		s.topics = append(s.topics, topic)
+		partitions = partitions[r.spec.Topics[t].Partitions:]
 	}
 	return s
 }
@@ -195,7 +200,8 @@ func (r *reducedDegradation) isLagBoundedByAcks(topic int, replicated *batch.Pro
 func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
 	l.partitionCount++
 	if l.writes == nil {
-		l.writes, l.reads = map[int]*sampledQueue{}, map[int]*sampledQueue{}
+		l.writes = map[int]*sampledQueue{}
+		l.reads = map[int]*sampledQueue{}
 	}
 	queue := func(all map[int]*sampledQueue, client int) *sampledQueue {
 		if all[client] == nil {
@@ -217,7 +223,8 @@ func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
 func (g *sampledGroup) addPartition(brokerID int, committed *batch.Progress, reads *batch.ReadThroughput) {
 	at := slices.IndexFunc(g.connections, func(c sampledConnection) bool { return c.brokerID == brokerID && c.memberNumber == reads.MemberNumber })
 	if at < 0 {
-		at, g.connections = len(g.connections), append(g.connections, sampledConnection{brokerID: brokerID, memberNumber: reads.MemberNumber})
+		at = len(g.connections)
+		g.connections = append(g.connections, sampledConnection{brokerID: brokerID, memberNumber: reads.MemberNumber})
 	}
 	g.connections[at].partitionCount++
 	g.connections[at].add(committed, &reads.Processed, nil)
@@ -232,7 +239,8 @@ func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
 		topic := DegradedReplication{LongestWriteStall: max(sample.topics[t].longestWriteStall, sample.topics[t].onsetStall)}
 		topic.StallWait = names.translate(sample.topics[t].stallWait)
 		for _, p := range r.matchPartitions(t) {
-			topic.Partitions, leadersByTopic[t] = append(topic.Partitions, sample.topics[t].partitions[p]), append(leadersByTopic[t], r.spec.Topics[t].Assignment[p][0]-1)
+			topic.Partitions = append(topic.Partitions, sample.topics[t].partitions[p])
+			leadersByTopic[t] = append(leadersByTopic[t], r.spec.Topics[t].Assignment[p][0]-1)
 		}
 		s.Topics = append(s.Topics, topic)
 	}
@@ -257,7 +265,8 @@ func (r *reducedDegradation) matchPartitions(t int) []int {
 		}
 		return matches
 	}
-	candidates, turns := map[role][]int{}, map[role]int{}
+	candidates := map[role][]int{}
+	turns := map[role]int{}
 	for p, classes := range partitionClasses(r.spec.Topics[t].Assignment, func(id int) role { return r.roles[r.keptBrokerIDs[id-1]-1] }) {
 		for _, c := range classes {
 			candidates[c] = append(candidates[c], p)
@@ -275,7 +284,8 @@ func (r *reducedDegradation) matchPartitions(t int) []int {
 // general. The first includes whether its leader has a degraded follower in any partition, because
 // a broker answers the requests of a connection in order.
 func partitionClasses(placement [][]int, roleOfBroker func(id int) role) [][4]role {
-	classes, hasDegradedFollower := make([][4]role, len(placement)), map[int]bool{}
+	classes := make([][4]role, len(placement))
+	hasDegradedFollower := map[int]bool{}
 	for p, replicas := range placement {
 		followers := make([]role, 0, len(replicas))
 		for _, id := range replicas[1:] {
@@ -312,7 +322,8 @@ func (p *PartialLatency) add(latency *stats.Sketch, recordFraction float64) {
 // scaleUpWrites computes the limits and the latency of one writer. Latencies are weighted by the
 // records that each leader received in the simulation, because a partitioner may avoid slow leaders.
 func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, leaders []sampledLeader, leaderByPartition []int) {
-	shares, multiples := make([]float64, len(leaders)), make([]float64, len(leaders))
+	shares := make([]float64, len(leaders))
+	multiples := make([]float64, len(leaders))
 	offered := 0.0
 	for p, b := range leaderByPartition {
 		if q := leaders[b].writes[writer]; q != nil {
@@ -341,7 +352,8 @@ func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, lead
 
 // ackRate returns the mean records per second that a leader acknowledges during the degradation.
 func (r *reducedDegradation) ackRate(q *sampledQueue) float64 {
-	steady, total := afterWarmup(&q.out)/r.measuredSeconds(), 0.0
+	steady := afterWarmup(&q.out) / r.measuredSeconds()
+	total := 0.0
 	for _, n := range q.out {
 		total += float64(n)
 	}
@@ -372,10 +384,12 @@ func (r *reducedDegradation) scaleUpReads(g int, sample *degradationSample, lead
 	for _, t := range r.spec.Groups[g].Topics {
 		out.LagRecordsScale += 1 / r.partitionShare(t) / float64(len(r.spec.Groups[g].Topics))
 		leaders := sample.topics[t].leaders
-		shares, total := make([]float64, len(leaders)), 0.0
+		shares := make([]float64, len(leaders))
+		total := 0.0
 		for _, b := range leadersByTopic[t] {
 			share := afterWarmup(&leaders[b].reads[g].in) / leaders[b].partitionCount
-			shares[b], total = shares[b]+share, total+share
+			shares[b] += share
+			total += share
 			hasBacklog = hasBacklog || leaders[b].hasWriteBacklog
 		}
 		for b, share := range shares {
@@ -386,7 +400,8 @@ func (r *reducedDegradation) scaleUpReads(g int, sample *degradationSample, lead
 		}
 	}
 	if !hasBacklog {
-		out.LagTime, out.LagRecords = sample.groups[g].lagTime, sample.groups[g].lagRecords
+		out.LagTime = sample.groups[g].lagTime
+		out.LagRecords = sample.groups[g].lagRecords
 	}
 	return out
 }

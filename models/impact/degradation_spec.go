@@ -86,7 +86,9 @@ func (s *Sampler) reduceDegradedCluster(d *Degradation, draw int) *reducedDegrad
 func (r *reducedDegradation) setDuration(d time.Duration) {
 	const step = batch.ProgressIntervalCount * 50 * time.Millisecond // Make each interval a whole number of the batch model's sampling ticks.
 	d = d.Round(step)
-	r.spec.Duration, r.spec.Warmup, r.spec.Drain = d, d/3, d
+	r.spec.Duration = d
+	r.spec.Warmup = d / 3
+	r.spec.Drain = d
 	for i := range r.spec.Faults {
 		r.spec.Faults[i].Duration = d
 	}
@@ -122,7 +124,8 @@ func (r *reducedDegradation) extendFor(sample *degradationSample) bool {
 // affordableTime returns how long the scenario can be simulated within the budget.
 func (r *reducedDegradation) affordableTime() time.Duration {
 	probe := *r.spec
-	probe.Duration, probe.Drain = time.Minute, 0
+	probe.Duration = time.Minute
+	probe.Drain = 0
 	seconds := probe.Duration.Seconds() * degradationEventBudget / max(1, batch.EstimateWork(&probe))
 	return time.Duration(min(seconds, 1e6) * float64(time.Second))
 }
@@ -187,9 +190,11 @@ func (r *reducedDegradation) selectBrokers(c *scenario.Cluster, size int) {
 	}
 	machine := c.Brokers[0].Hardware
 	if r.IsDiskCreditUsedUp {
-		machine.DiskBurst, machine.DiskCredit = machine.DiskWrite, 0
+		machine.DiskBurst = machine.DiskWrite
+		machine.DiskCredit = 0
 	}
-	c.Brokers, r.throttledBrokerIDs = nil, nil
+	c.Brokers = nil
+	r.throttledBrokerIDs = nil
 	for i, id := range r.keptBrokerIDs {
 		c.Brokers = append(c.Brokers, scenario.Broker{ID: i + 1, Rack: fmt.Sprint(rackNumber(original.Brokers[id-1].Rack)), Hardware: machine})
 		if slices.Contains(r.ThrottledBrokerIDs, id) && (!machine.DiskShared || len(r.throttledBrokerIDs) == 0) {
@@ -211,14 +216,16 @@ func thinOut(sorted []int, compare func(a, b int) int, share float64) (kept []in
 		for n < len(sorted) && compare(sorted[0], sorted[n]) == 0 {
 			n++
 		}
-		kept, sorted = append(kept, sorted[:min(n, max(1, int(math.Round(share*float64(n)))))]...), sorted[n:]
+		kept = append(kept, sorted[:min(n, max(1, int(math.Round(share*float64(n)))))]...)
+		sorted = sorted[n:]
 	}
 	return kept
 }
 
 // placeTopics replaces the scenario's topics. The seed determines their generic placements.
 func (r *reducedDegradation) placeTopics(seed uint64) {
-	r.spec.Topics, r.hasRealPlacement = nil, nil
+	r.spec.Topics = nil
+	r.hasRealPlacement = nil
 	for t := range r.Topics {
 		r.addTopic(t, seed)
 	}
@@ -229,10 +236,14 @@ func (r *reducedDegradation) placeTopics(seed uint64) {
 func (r *reducedDegradation) addTopic(t int, seed uint64) {
 	topic := r.full.Topics[r.Topics[t].TopicIndex]
 	isGeneric := topic.Assignment == nil && r.isBalanced(t)
-	topic.Name, topic.Cluster, topic.Settings, topic.Assignment = fmt.Sprint("topic-", t+1), 0, nil, nil
+	topic.Name = fmt.Sprint("topic-", t+1)
+	topic.Cluster = 0
+	topic.Settings = nil
+	topic.Assignment = nil
 	topic.Config = r.Topics[t].Config
 	topic.Config.Compaction.Policy = kafkaconfig.CleanupDelete // The flow model simulates the log cleaner.
-	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded
+	topic.Config.RetentionTime = scenario.Forever
+	topic.Config.RetentionBytes = scenario.Unbounded
 	topic.Config.Tiered.Enabled = false
 	if isGeneric {
 		racks := make([]string, len(r.keptBrokerIDs))
@@ -264,7 +275,8 @@ func (r *reducedDegradation) isBalanced(t int) bool {
 	}) && r.affordsRealPlacement() {
 		return false
 	}
-	led, hosted := make([]float64, len(r.roles)), make([]float64, len(r.roles))
+	led := make([]float64, len(r.roles))
+	hosted := make([]float64, len(r.roles))
 	for _, ids := range replicas {
 		led[ids[0]-1]++
 		for _, id := range ids {
@@ -331,8 +343,11 @@ func (r *reducedDegradation) addProducers() {
 		w := &r.Writers[i]
 		var clients topicClients
 		clients.addProducer(w.Producer)
-		p, share := clients.distinctProducerConfigs[0], r.partitionShare(w.Topic)
-		p.Name, p.Topic, p.Keys = reducedProducerName(i), w.Topic, w.Keys
+		p := clients.distinctProducerConfigs[0]
+		share := r.partitionShare(w.Topic)
+		p.Name = reducedProducerName(i)
+		p.Topic = w.Topic
+		p.Keys = w.Keys
 		p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: w.Rate.Peak * unit.Rate(share), Weekend: 1}
 		if p.Arrivals == scenario.SendAfterAck { // Each instance has one record in flight, so their number is the load.
 			p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
@@ -354,18 +369,23 @@ func (r *reducedDegradation) addGroups() {
 		original := &r.full.Groups[i]
 		var clients topicClients
 		clients.addGroup(withGenericRack(r.full, *original), false)
-		g, partitions := clients.distinctConsumerGroups[0], 0
-		g.Name, g.Topics, g.Config = reducedGroupName(len(r.groupIndexes)), nil, withLongPollFetch(g.Config)
+		g := clients.distinctConsumerGroups[0]
+		partitions := 0
+		g.Name = reducedGroupName(len(r.groupIndexes))
+		g.Topics = nil
+		g.Config = withLongPollFetch(g.Config)
 		r.placeFollowerReader(&g, original)
 		for t := range r.Topics {
 			if slices.Contains(original.Topics, r.Topics[t].TopicIndex) && groupCounts[t] < maxSimulatedGroupsPerTopic {
-				g.Topics, partitions = append(g.Topics, t), partitions+r.spec.Topics[t].Partitions
+				g.Topics = append(g.Topics, t)
+				partitions += r.spec.Topics[t].Partitions
 				groupCounts[t]++
 			}
 		}
 		g.Members = min(max(1, original.Members), partitions)
 		if g.Members > 0 {
-			r.spec.Groups, r.groupIndexes = append(r.spec.Groups, g), append(r.groupIndexes, i)
+			r.spec.Groups = append(r.spec.Groups, g)
+			r.groupIndexes = append(r.groupIndexes, i)
 		}
 	}
 }

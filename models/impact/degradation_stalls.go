@@ -55,13 +55,15 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 		runner := s.pool.getRunner(model)
 		defer s.pool.idleRunners.Put(runner)
 		out, _, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
-		out.Series, out.Observations = nil, slices.Clone(out.Observations)
+		out.Series = nil
+		out.Observations = slices.Clone(out.Observations)
 		return baselineRun{result: out}, err
 	})
 	if err != nil {
 		return nil, err
 	}
-	effects, runs := &SaturationEffects{IsComplete: duration == d.Duration}, []baselineRun{run}
+	effects := &SaturationEffects{IsComplete: duration == d.Duration}
+	runs := []baselineRun{run}
 	names := r.originalNames()
 	for t := range r.spec.Topics {
 		stall := totalCount(runs, metricname.ProduceStall+metricname.OfTopic(r.spec.Topics[t].Name))
@@ -78,8 +80,10 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 // restoreClientLimits gives a simulated producer the timeouts of the real one, and the part of its buffer
 // that corresponds to the simulated partitions.
 func (r *reducedDegradation) restoreClientLimits(c *scenario.ProducerConfig, w *Writer) {
-	c.MaxBlock, c.DeliveryTimeout = w.Config.MaxBlock, w.Config.DeliveryTimeout
-	c.BufferMemory, c.BufferRecords = w.Config.BufferMemory, w.Config.BufferRecords
+	c.MaxBlock = w.Config.MaxBlock
+	c.DeliveryTimeout = w.Config.DeliveryTimeout
+	c.BufferMemory = w.Config.BufferMemory
+	c.BufferRecords = w.Config.BufferRecords
 	share := r.partitionShare(w.Topic)
 	if share < 1 && c.BufferMemory != scenario.Unbounded {
 		c.BufferMemory = max(min(c.BufferMemory, int64(c.MaxRequestSize)), int64(share*float64(c.BufferMemory)))

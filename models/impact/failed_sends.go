@@ -47,12 +47,14 @@ func (c *topicClients) failedSendsPerProducer(reduced []FailedSends) (all []Fail
 // that expire, because the flow model applies the delivery timeout itself.
 func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t *compressedTimeline) (all []FailedSends) {
 	for i := range spec.Producers {
-		p, sum := &spec.Producers[i], batch.FailedSends{FirstSentAt: scenario.Forever}
+		p := &spec.Producers[i]
+		sum := batch.FailedSends{FirstSentAt: scenario.Forever}
 		for k := range partitions {
 			for _, f := range partitions[k].FailedSends {
 				if f.ProducerIndex == i {
 					sum.FirstSentAt = min(sum.FirstSentAt, f.FirstSentAt)
-					sum.Records, sum.NoLeaderRecords = sum.Records+f.Records, sum.NoLeaderRecords+f.NoLeaderRecords
+					sum.Records += f.Records
+					sum.NoLeaderRecords += f.NoLeaderRecords
 				}
 			}
 		}

@@ -19,7 +19,8 @@ import (
 func fullClusterScenario(client, keys, fault string, seed int) string {
 	placed := make([]string, 36)
 	for p := range placed {
-		first, turn := p%9, p/9
+		first := p % 9
+		turn := p / 9
 		placed[p] = fmt.Sprintf("[%d, %d, %d]", first+1, (first+1+turn)%9+1, (first+5+turn)%9+1)
 	}
 	return fmt.Sprintf(`scenario: whole
@@ -134,7 +135,8 @@ func checkMeansAgree(t *testing.T, what string, reference, sampled []Outcome, me
 
 // Mean returns the expected number of records.
 func (d *PendingRecordsDistribution) Mean() float64 {
-	sum, before := 0.0, 0.0
+	sum := 0.0
+	before := 0.0
 	for i, chance := range d.cumulativeProbabilities {
 		chance = min(1, chance*d.probabilityScale)
 		sum += (chance - before) * float64(d.recordCounts[i])

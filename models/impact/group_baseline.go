@@ -129,7 +129,8 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 		}
 		if collapse.Onsets != nil {
 			healthy := *spec
-			healthy.Duration, healthy.Drain = max(spec.Warmup+time.Second, slices.Min(collapse.Onsets)), 0
+			healthy.Duration = max(spec.Warmup+time.Second, slices.Min(collapse.Onsets))
+			healthy.Drain = 0
 			runs, err = s.runGroupBaseline(ctx, &healthy)
 		}
 		if err != nil {
@@ -183,12 +184,17 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		if g.FullPollTime() >= g.Config.Share.LockDuration { // The partition with the worst assignment collapses first, so keep as many as possible.
-			partitions, maxRuns = min(t.Partitions, tally.MaxLagSeries, max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds())))), 1
+			partitions = min(t.Partitions, tally.MaxLagSeries, max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds()))))
+			maxRuns = 1
 		}
 		members = int(math.Round(float64(partitions) / share))
 	}
 	brokers := t.ReplicationFactor
-	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, partitions
+	t.Name = "topic"
+	t.Cluster = 0
+	t.Settings = nil
+	t.Assignment = nil
+	t.Partitions = partitions
 	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
 	totalRate := rate * unit.Rate(share*float64(members))
 	spec := &scenario.Spec{
@@ -203,16 +209,30 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	for i := range spec.Producers {
 		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
 	}
-	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = baselineGroupName, 0, []int{0}, members, nil, nil
+	g.Name = baselineGroupName
+	g.Cluster = 0
+	g.Topics = []int{0}
+	g.Members = members
+	g.Settings = nil
+	g.Autoscaler = nil
 	writer := g.Writer
-	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
-	g.Config.Quota, g.Concurrency, g.MembersAreConsumers, g.Windows = scenario.Quota{}, 0, false, nil
+	g.Forward = nil
+	g.Writer = nil
+	g.State = nil
+	g.Nodes = nil
+	g.Startup = 0
+	g.Config = withLongPollFetch(g.Config)
+	g.Config.Quota = scenario.Quota{}
+	g.Concurrency = 0
+	g.MembersAreConsumers = false
+	g.Windows = nil
 	g.Processing.Failing = nil // The flow model adds the retries, which may last much longer than this scenario.
 	makeReadable(&g)
 	if g.Delivery == scenario.ExactlyOnce {
 		addOutputTopic(spec, &g, *writer)
 	}
-	spec.Groups, spec.Services = []scenario.Group{g}, s.servicesCalledBy(&g)
+	spec.Groups = []scenario.Group{g}
+	spec.Services = s.servicesCalledBy(&g)
 	s.placeFollowerReaders(spec, &k)
 	return spec, fitToBudget(spec, totalRate, maxRuns)
 }
@@ -225,7 +245,8 @@ func fitToBudget(spec *scenario.Spec, rate unit.Rate, maxRuns int) (scale float6
 	if runs < 1 && batch.EstimateWork(spec) <= groupBaselineBudget { // The records are drawn as ranges.
 		runs = 1
 	}
-	spec.Replications, scale = min(max(1, int(runs)), maxRuns), max(1, 1/runs)
+	spec.Replications = min(max(1, int(runs)), maxRuns)
+	scale = max(1, 1/runs)
 	for i := range spec.Producers {
 		spec.Producers[i].Rate.Peak /= unit.Rate(scale)
 	}
@@ -237,9 +258,16 @@ func fitToBudget(spec *scenario.Spec, rate unit.Rate, maxRuns int) (scale float6
 // commits.
 func addOutputTopic(spec *scenario.Spec, g *scenario.Group, writer scenario.Producer) {
 	output := spec.Topics[0]
-	output.Name, output.Config.MaxMessageBytes = "output", max(output.Config.MaxMessageBytes, writer.Config.MaxRequestSize)
-	writer.Name, writer.Topic, writer.Instances, writer.Settings, writer.Config.Quota = g.Name, len(spec.Topics), g.Members, nil, scenario.Quota{}
-	spec.Topics, g.Forward, g.Writer = append(spec.Topics, output), &writer.Topic, &writer
+	output.Name = "output"
+	output.Config.MaxMessageBytes = max(output.Config.MaxMessageBytes, writer.Config.MaxRequestSize)
+	writer.Name = g.Name
+	writer.Topic = len(spec.Topics)
+	writer.Instances = g.Members
+	writer.Settings = nil
+	writer.Config.Quota = scenario.Quota{}
+	spec.Topics = append(spec.Topics, output)
+	g.Forward = &writer.Topic
+	g.Writer = &writer
 }
 
 // longestTransaction returns how long an open transaction can hold back a group that consumes a
@@ -265,7 +293,8 @@ func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time
 // producer writes to one partition at a time, so records queue up if it outpaces that partition's
 // consumer.
 func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active float64) int {
-	instances, work := float64(max(1, s.topicClientsByIndex[topic].producerInstanceCount)), &s.spec.Groups[group].Processing
+	instances := float64(max(1, s.topicClientsByIndex[topic].producerInstanceCount))
+	work := &s.spec.Groups[group].Processing
 	ratePerInstance := float64(rate) * float64(s.spec.Topics[topic].Partitions) / instances
 	clients := instances * groupBaselineMemberCount / active
 	overloads := func(rate float64) bool { return rate*work.Time.Seconds() > float64(max(1, work.Threads)) }
@@ -278,7 +307,8 @@ func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active 
 // activeMemberCount returns how many members of a consumer group have a partition to consume. An
 // autoscaled group grows with rate, which is in records/s per partition.
 func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
-	g, partitions := &s.spec.Groups[group], float64(s.spec.Topics[topic].Partitions)
+	g := &s.spec.Groups[group]
+	partitions := float64(s.spec.Topics[topic].Partitions)
 	members := float64(g.Members)
 	if g.Autoscaler != nil {
 		work := g.Processing.Time.Seconds() / float64(max(1, g.Processing.Threads))

@@ -21,10 +21,12 @@ type baselineLoad struct{ in, out float64 }
 // newBaselineLoad returns the load of a topic whose partitions are spread over the given number of
 // brokers. The producers determine the mean record size.
 func newBaselineLoad(t *scenario.Topic, producers []scenario.Producer, ratePerPartition unit.Rate, groups, brokers int) baselineLoad {
-	bytes, records := 0.0, math.SmallestNonzeroFloat64
+	bytes := 0.0
+	records := math.SmallestNonzeroFloat64
 	for i := range producers {
 		p := &producers[i]
-		bytes, records = bytes+float64(float64(p.Rate.Peak)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio), records+float64(p.Rate.Peak)
+		bytes += float64(float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio)
+		records += float64(p.Rate.Peak)
 	}
 	bytesPerPartition := float64(ratePerPartition) * bytes / records
 	return baselineLoad{
@@ -48,7 +50,8 @@ func (l baselineLoad) utilization(h *scenario.Hardware, brokers int, duration ti
 
 // lowerRateToCapacity halves the rate of a baseline until its brokers have headroom.
 func (s *Sampler) lowerRateToCapacity(k *sampleKey) {
-	clients, t := &s.topicClientsByIndex[k.topicIndex], s.spec.Topics[k.topicIndex]
+	clients := &s.topicClientsByIndex[k.topicIndex]
+	t := s.spec.Topics[k.topicIndex]
 	t.Partitions = k.unaffectedPartitionCount
 	load := newBaselineLoad(&t, clients.distinctProducerConfigs, k.rate(), len(clients.distinctConsumerGroups), t.ReplicationFactor)
 	excess := load.utilization(s.spec.Clusters[t.Cluster].Brokers[0].Hardware, t.ReplicationFactor, baselineWarmup+baselineDuration) / maxBaselineUtilization
@@ -60,7 +63,9 @@ func (s *Sampler) lowerRateToCapacity(k *sampleKey) {
 // raiseCapacityToLoad speeds up the brokers of a group's baseline until they have headroom. The rate
 // must stay, because it determines how busy the consumers are.
 func raiseCapacityToLoad(spec *scenario.Spec) {
-	t, brokers, rate := &spec.Topics[0], spec.Clusters[0].Brokers, unit.Rate(0)
+	t := &spec.Topics[0]
+	brokers := spec.Clusters[0].Brokers
+	rate := unit.Rate(0)
 	for i := range spec.Producers {
 		rate += spec.Producers[i].Rate.Peak / unit.Rate(t.Partitions)
 	}
@@ -72,6 +77,7 @@ func raiseCapacityToLoad(spec *scenario.Spec) {
 	for _, r := range []*unit.ByteRate{&h.NetworkBase, &h.NetworkBurst, &h.DiskWrite, &h.DiskBurst} {
 		*r = unit.ByteRate(float64(*r) * excess)
 	}
-	h.CPUPerMB, h.CPUPerMBInline = time.Duration(float64(h.CPUPerMB)/excess), time.Duration(float64(h.CPUPerMBInline)/excess)
+	h.CPUPerMB = time.Duration(float64(h.CPUPerMB) / excess)
+	h.CPUPerMBInline = time.Duration(float64(h.CPUPerMBInline) / excess)
 	h.Speed *= excess // The speed determines the cost of TLS.
 }

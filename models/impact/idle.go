@@ -36,8 +36,10 @@ func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, m
 // idleFraction returns the fraction of time that consumers spend idle in the given runs of a
 // scaled-down scenario. Each consumer owns an equally large range of consecutive partitions.
 func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
-	perMember, fetchMaxWait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
-	idle, total := time.Duration(0), time.Duration(0)
+	perMember := spec.Topics[0].Partitions / spec.Groups[0].Members
+	fetchMaxWait := spec.Groups[0].Config.FetchMaxWait
+	idle := time.Duration(0)
+	total := time.Duration(0)
 	for i := range runs {
 		consumed := runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions] // An exactly-once group also has an output topic.
 		for memberPartitions := range slices.Chunk(consumed, perMember) {
@@ -57,7 +59,8 @@ func idleTime(partitions []batch.InFlightRecords, end, fetchMaxWait time.Duratio
 		busyIntervals = append(busyIntervals, partitions[i].UnprocessedIntervalsByGroup[0]...)
 	}
 	slices.SortFunc(busyIntervals, func(a, b batch.InFlightInterval) int { return cmp.Compare(a.Span.From, b.Span.From) })
-	idle, since := time.Duration(0), baselineWarmup
+	idle := time.Duration(0)
+	since := baselineWarmup
 	for _, x := range busyIntervals {
 		if gap := min(x.Span.From, end) - since; gap > fetchMaxWait {
 			idle += gap - fetchMaxWait/2

@@ -11,7 +11,9 @@ import (
 // the first fault starts. A simulated incident starts at a single instant, when usually no record
 // is in flight. The distribution is therefore taken from fault-free runs.
 func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident, outcomes []Outcome) error {
-	crashed, paused, clients := allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure), allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause), &s.topicClientsByIndex[incident.TopicIndex]
+	crashed := allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure)
+	paused := allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause)
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	if !crashed && !paused || !clients.hasAcksOneProducer() {
 		return nil
 	}
@@ -23,7 +25,9 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 		switch {
 		case c[0] == 0 || !c.HasUnaffectedReplica():
 		case crashed:
-			outcomes[i].LostAckedRecords, outcomes[i].TruncatedRecords, outcomes[i].UnreplicatedRecords = 0, 0, baseline.UnreplicatedRecords
+			outcomes[i].LostAckedRecords = 0
+			outcomes[i].TruncatedRecords = 0
+			outcomes[i].UnreplicatedRecords = baseline.UnreplicatedRecords
 		default:
 			for g := range outcomes[i].ConsumerGroupOutcomes {
 				outcomes[i].ConsumerGroupOutcomes[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g], clients.hasAcksAllProducer())

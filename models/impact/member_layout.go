@@ -22,7 +22,8 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 	if k.affectedBrokerCount < 2 || slices.ContainsFunc(s.topicClientsByIndex[k.topicIndex].distinctConsumerGroups, fetchesFromFollowers) {
 		return
 	}
-	topic, members := &s.spec.Topics[k.topicIndex], 0
+	topic := &s.spec.Topics[k.topicIndex]
+	members := 0
 	for i := range s.spec.Groups {
 		if g := &s.spec.Groups[i]; slices.Contains(g.Topics, k.topicIndex) {
 			members = max(members, g.MaxMembers())
@@ -41,7 +42,8 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 // partitionsForLeaderShare returns how many unaffected partitions it takes for the failed brokers to lead
 // their usual share of all partitions. With fewer, too many consumers would be left without a live leader.
 func (k *sampleKey) partitionsForLeaderShare(brokerCount int) int {
-	led, affected := 0, 0
+	led := 0
+	affected := 0
 	for _, c := range k.placementClasses {
 		affected += k.partitionCountForPlacement(c)
 		if c[0] != 0 {

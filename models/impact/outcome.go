@@ -15,11 +15,14 @@ import (
 func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementClass, t *compressedTimeline, clients *topicClients) Outcome {
 	o := set.outcomePerGroupConfig(measured, class, t)
 	o.failedSends = clients.failedSendsPerProducer(o.failedSends)
-	kinds, kindByGroup := o.ConsumerGroupOutcomes, clients.configIndexByGroup
+	kinds := o.ConsumerGroupOutcomes
+	kindByGroup := clients.configIndexByGroup
 	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(kindByGroup))
 	for g, kind := range kindByGroup {
 		x := mergeFollowerCopies(set.spec.Groups, kinds, kind, o.healthyReplicaIndex(class))
-		x.DeliveryDelays, x.FetchStalls, x.VisibleLagIntervals = slices.Clone(x.DeliveryDelays), slices.Clone(x.FetchStalls), slices.Clone(x.VisibleLagIntervals)
+		x.DeliveryDelays = slices.Clone(x.DeliveryDelays)
+		x.FetchStalls = slices.Clone(x.FetchStalls)
+		x.VisibleLagIntervals = slices.Clone(x.VisibleLagIntervals)
 		o.ConsumerGroupOutcomes[g] = x
 	}
 	return o
@@ -91,7 +94,8 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 // election, a simulation can end before the stalled records are delivered, because the consumer's old
 // position is already beyond them. They are then taken to arrive with its next fetch response.
 func longestDeliveryDelay(p *batch.PartitionImpact, read *batch.GroupImpact) batch.Interval {
-	stall, delay := p.LongestWriteStall, read.LongestDeliveryDelay
+	stall := p.LongestWriteStall
+	delay := read.LongestDeliveryDelay
 	if p.UncleanElections == 0 || stall.To == scenario.Forever || stall.To-stall.From <= delay.To-delay.From+maxHealthyResponseGap || delay.To >= stall.To {
 		return delay
 	}
@@ -149,7 +153,8 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 	}
 	// A late consumer may catch up before a late producer instance writes the oldest record. An outage has only
 	// one end, so its lag counts as visible if the consumer was late for most of the delay.
-	delay, lag := read.LongestDeliveryDelay, read.LongestLag
+	delay := read.LongestDeliveryDelay
+	lag := read.LongestLag
 	if lag.To-lag.From > maxHealthyResponseGap && 2*lag.To > delay.From+delay.To {
 		from = min(from, max(lag.From, delay.From))
 	}
@@ -192,7 +197,8 @@ func (t *compressedTimeline) skippedTimeInState(p *batch.PartitionImpact, inStat
 // including those in time that the simulation skipped. For the skipped part of each wait, it
 // assumes rate records/s and the loss ratio measured a few seconds before the wait ended.
 func (t *compressedTimeline) extrapolatedLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
-	acked, truncated = float64(p.LostAcked), float64(p.Truncated)
+	acked = float64(p.LostAcked)
+	truncated = float64(p.Truncated)
 	for i, lost := range p.SteadyStateLosses {
 		if i > 0 && t.hasMachineLossAt(i) { // Do not extrapolate for a machine loss, which only destroys unflushed records.
 			continue

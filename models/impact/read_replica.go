@@ -22,7 +22,9 @@ func withGenericRack(spec *scenario.Spec, g scenario.Group) scenario.Group {
 		g.Config.Rack = ""
 		return g
 	}
-	g.Config.Rack, g.KeepsReadReplica, g.OtherSettings = kafkaconfig.OwnRack, true, nil
+	g.Config.Rack = kafkaconfig.OwnRack
+	g.KeepsReadReplica = true
+	g.OtherSettings = nil
 	return g
 }
 
@@ -124,7 +126,8 @@ func (s *Sampler) fetcherWakeUpInterval(cluster int) time.Duration {
 	for i, bytes := range s.spec.PartitionWriteRatesByTopic(0) {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster && bytes > 0 {
 			n := float64(t.Partitions * (t.ReplicationFactor - 1))
-			followers, batches = followers+n, batches+float64(n*s.topicClientsByIndex[i].burstsPerSecond(bytes))
+			followers += n
+			batches += float64(n * s.topicClientsByIndex[i].burstsPerSecond(bytes))
 		}
 	}
 	fetchers := float64(s.spec.Clusters[cluster].ReplicaFetcherCount())
@@ -154,7 +157,8 @@ func (c *topicClients) burstsPerSecond(bytesPerSecond float64) float64 {
 // the ISR has shrunk, it fetches from leaders: the flow model adds the lag until its leases expire.
 func (r *reducedDegradation) placeFollowerReader(g, original *scenario.Group) {
 	if r.AfterISRShrink || !fetchesFromFollowers(*g) {
-		g.Config.Rack, g.KeepsReadReplica = "", false
+		g.Config.Rack = ""
+		g.KeepsReadReplica = false
 		return
 	}
 	c := &r.full.Clusters[r.ClusterIndex]

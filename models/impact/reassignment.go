@@ -50,7 +50,8 @@ func (t ReassignmentTraffic) rounded() ReassignmentTraffic {
 // 2 copies the filler topic from broker 1 and from further peers. If the measured topic has its own
 // replica fetcher, the two brokers swap roles in the reassignment.
 func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic) {
-	c, live := &spec.Clusters[0], &spec.Topics[0]
+	c := &spec.Clusters[0]
+	live := &spec.Topics[0]
 	if len(c.Brokers) == 1 {
 		c.Brokers = append(c.Brokers, scenario.Broker{ID: 2, Rack: c.Brokers[0].Rack, Hardware: c.Brokers[0].Hardware})
 	}
@@ -60,30 +61,37 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 	}
 	live.Assignment = slices.Repeat([][]int{replicas}, live.Partitions)
 	topic := *live
-	sources, destination := [][]int{{2}}, 1
+	sources := [][]int{{2}}
+	destination := 1
 	if traffic.SharesReplicaFetcher {
-		sources, destination = [][]int{{1}}, 2
+		sources = [][]int{{1}}
+		destination = 2
 	}
 	for b := 3; b <= len(c.Brokers) && len(sources) < traffic.PeerBrokerCount; b++ {
 		sources = append(sources, []int{b})
 	}
-	topic.Name, topic.ReplicationFactor, topic.Assignment = "ballast", 1, nil
+	topic.Name = "ballast"
+	topic.ReplicationFactor = 1
+	topic.Assignment = nil
 	for _, source := range sources { // Give each source broker consecutive partitions, so that they spread over its fetchers.
 		topic.Assignment = append(topic.Assignment, slices.Repeat([][]int{source}, traffic.PartitionCount/traffic.PeerBrokerCount)...)
 	}
 	c.Config.ReplicaFetchers = traffic.FetchersPerPeer
 	topic.Partitions = len(topic.Assignment)
-	topic.Config.MaxMessageBytes, topic.Config.FlushMessages = 2*fillerRecordSize, scenario.Unbounded
+	topic.Config.MaxMessageBytes = 2 * fillerRecordSize
+	topic.Config.FlushMessages = scenario.Unbounded
 	h := c.Brokers[0].Hardware
 	writeRate := min(h.NetworkBase, h.DiskWrite) / 2 // Fill the topic at half the broker's capacity, so that no backlog builds up.
-	rate, fillTime := unit.Rate(writeRate)/unit.Rate(fillerRecordSize), writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds())+unit.Bytes(topic.Partitions)*fillerRecordSize)
+	rate := unit.Rate(writeRate) / unit.Rate(fillerRecordSize)
+	fillTime := writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds()) + unit.Bytes(topic.Partitions)*fillerRecordSize)
 	producer := scenario.Producer{
 		Name: "ballast", Topic: 1, Instances: 1, Arrivals: scenario.EvenlySpacedArrivals, Client: scenario.Java, Partitioner: scenario.DefaultPartitioner,
 		RecordSize: scenario.RecordSize{Mean: fillerRecordSize, P99: fillerRecordSize, Fixed: true}, Keys: scenario.KeyDistribution{Count: evenSpreadKeyCount},
 		Rate:   scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{Rate: rate}, {At: fillTime}}},
 		Config: kafkaconfig.DefaultJavaProducerConfig(),
 	}
-	spec.Topics, spec.Producers = append(spec.Topics, topic), append(spec.Producers, producer)
+	spec.Topics = append(spec.Topics, topic)
+	spec.Producers = append(spec.Producers, producer)
 	throttle := traffic.Rate
 	if traffic.SharesReplicaFetcher && !traffic.Throttled {
 		// Any bottleneck of the reassignment makes each fetch take longer. A disk only becomes the
@@ -92,7 +100,8 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 		follower := *h
 		follower.NetworkBase = min(h.NetworkBurst, traffic.Rate+measuredTopicByteRate(spec))
 		follower.NetworkBurst = follower.NetworkBase
-		c.Brokers[1].Hardware, throttle = &follower, scenario.Unthrottled
+		c.Brokers[1].Hardware = &follower
+		throttle = scenario.Unthrottled
 	}
 	start := max(fillTime+time.Second, baselineWarmup)
 	delayMeasuredProducers(spec, start-baselineWarmup)

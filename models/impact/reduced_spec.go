@@ -85,7 +85,9 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		cluster.FirstActiveVoter = 1
 	}
 	topic := *original
-	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
+	topic.Name = "topic"
+	topic.Cluster = 0
+	topic.Settings = nil
 	topic.Config = withoutLogCleanup(topic.Config)
 	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor, healthyBrokers)
 	topic.Partitions = len(topic.Assignment)
@@ -123,9 +125,12 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 func commitPeriodically(g *scenario.Group) {
 	if g.Commit == scenario.CommitBeforeProcessing || g.Config.Library.CommitsEachCall {
 		g.Config.AutoCommitInterval = cmp.Or(g.Config.AutoCommitInterval, time.Second)
-		g.Config.Library.CommitsEachCall, g.Config.Library.AutoOffsetStore, g.Delivery = false, false, 0
+		g.Config.Library.CommitsEachCall = false
+		g.Config.Library.AutoOffsetStore = false
+		g.Delivery = 0
 	}
-	g.Commit, g.KeepsSession = scenario.CommitAfterProcessing, clientrules.OfConsumer(g.Client).RejoinsAsNewMember
+	g.Commit = scenario.CommitAfterProcessing
+	g.KeepsSession = clientrules.OfConsumer(g.Client).RejoinsAsNewMember
 }
 
 // waitsOnlyInReducedCluster reports whether a group would wait for brokers that are idle only in the reduced cluster. After
@@ -151,8 +156,10 @@ func (c *topicClients) shortenIdleFetches(reduced []scenario.Group) {
 
 // withoutLogCleanup disables compaction, retention and tiered storage, which the flow model simulates itself.
 func withoutLogCleanup(c scenario.TopicConfig) scenario.TopicConfig {
-	c.Compaction.Policy, c.Tiered.Enabled = kafkaconfig.CleanupDelete, false
-	c.RetentionTime, c.RetentionBytes = scenario.Forever, scenario.Unbounded
+	c.Compaction.Policy = kafkaconfig.CleanupDelete
+	c.Tiered.Enabled = false
+	c.RetentionTime = scenario.Forever
+	c.RetentionBytes = scenario.Unbounded
 	return c
 }
 
@@ -162,7 +169,8 @@ func withoutLogCleanup(c scenario.TopicConfig) scenario.TopicConfig {
 // cluster has a replica of it, because the sample then overstates nothing.
 func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize int) {
 	if c := &g.Config.Share; g.IsShareGroup() && failedBrokers > 1 && fullClusterSize > c.StateReplicationFactor {
-		c.StateReplicationFactor, c.StateMinISR = max(c.StateReplicationFactor, failedBrokers+1), 1
+		c.StateReplicationFactor = max(c.StateReplicationFactor, failedBrokers+1)
+		c.StateMinISR = 1
 	}
 }
 
@@ -171,7 +179,8 @@ func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize in
 // from all brokers in turn, and would meet an unresponsive one too rarely. It also matters to producers whose metadata
 // requests wait behind stalled writes, because they would find an idle broker too often.
 func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
-	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
+	topic := &s.spec.Topics[k.topicIndex]
+	clients := &s.topicClientsByIndex[k.topicIndex]
 	asksInTurn := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
 		return clientrules.ProducerOf(p.Client).Metadata == clientrules.MetadataAfterMinAge
 	}) ||
@@ -246,10 +255,15 @@ func formatTargets(targets ...scenario.Target) []string {
 // controllers are dedicated, so the caller decides whether a fault affects one.
 func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) scenario.Cluster {
 	c := s.spec.Clusters[clusterIndex]
-	c.Name, c.Settings, c.Operator, c.BalancedLeaders = "", nil, nil, false
+	c.Name = ""
+	c.Settings = nil
+	c.Operator = nil
+	c.BalancedLeaders = false
 	c.EstablishedProducers = c.HasEstablishedProducers()
 	c.FullLogs = false // The flow model adds the time of a log recovery itself.
-	c.Controllers, c.Combined, c.Added = c.VoterCount(), 0, 0
+	c.Controllers = c.VoterCount()
+	c.Combined = 0
+	c.Added = 0
 	racks := c.Racks()
 	c.ControllerRacks = make([]string, c.Controllers)
 	for i := range c.ControllerRacks {
@@ -295,7 +309,8 @@ func (s *Sampler) omittedReplicasPerBroker(k *sampleKey) int {
 	if !slices.ContainsFunc(k.faults, isStop) || !s.topicClientsByIndex[k.topicIndex].hasAcksOneProducer() {
 		return 0
 	}
-	cluster, replicas := s.spec.Topics[k.topicIndex].Cluster, 0.0
+	cluster := s.spec.Topics[k.topicIndex].Cluster
+	replicas := 0.0
 	for i := range s.spec.Topics {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster {
 			replicas += float64(t.Partitions*t.ReplicationFactor) / float64(len(s.spec.Clusters[cluster].Brokers))
@@ -329,7 +344,8 @@ func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Har
 func (k *sampleKey) replicaAssignment(replicationFactor, healthyBrokers int) [][]int {
 	var placed [][]int
 	place := func(c PlacementClass) {
-		replicas, turn := make([]int, replicationFactor), len(placed)
+		replicas := make([]int, replicationFactor)
+		turn := len(placed)
 		if k.partitionsPerLeader[c] > 0 { // These partitions share their leader.
 			turn = slices.Index(k.placementClasses, c)
 		}
@@ -375,14 +391,16 @@ func (k *sampleKey) partitionCountForPlacement(c PlacementClass) int {
 // full scenario within a factor of √2.
 func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Producer {
 	clients := &s.topicClientsByIndex[k.topicIndex]
-	producers, total := slices.Clone(clients.distinctProducerConfigs), unit.Rate(0)
+	producers := slices.Clone(clients.distinctProducerConfigs)
+	total := unit.Rate(0)
 	for i := range producers {
 		p := &producers[i]
 		p.Name = reducedProducerName(i)
 		p.Instances = max(1, int(math.Round(float64(p.Instances)*s.simulatedInstanceFraction(k, p))))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
 		if !k.isRateSensitive { // Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
-			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
+			p.Rate.Peak = 1
+			p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
 			if p.Arrivals == scenario.SendAfterAck { // Keep sending during a stall, so that every partition shows when it recovers.
 				p.Arrivals = scenario.PoissonArrivals
 			}
@@ -421,7 +439,8 @@ func (s *Sampler) simulatedInstanceFraction(k *sampleKey, p *scenario.Producer) 
 func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
 	groups := slices.Clone(s.topicClientsByIndex[topic].distinctConsumerGroups)
 	for i := range groups {
-		groups[i].Name, groups[i].Members = reducedGroupName(i), partitions
+		groups[i].Name = reducedGroupName(i)
+		groups[i].Members = partitions
 		groups[i].Config = withLongPollFetch(groups[i].Config)
 	}
 	return groups
@@ -431,7 +450,8 @@ func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
 // record. This avoids simulating many empty fetches.
 func withLongPollFollowers(c scenario.BrokerConfig) scenario.BrokerConfig {
 	if c.ReplicaFetchMinBytes <= 1 {
-		c.ReplicaFetchMinBytes, c.ReplicaFetchWaitMax = 1, max(c.ReplicaFetchWaitMax, min(defaultFetchMaxWait, c.ReplicaLagTimeMax/2))
+		c.ReplicaFetchMinBytes = 1
+		c.ReplicaFetchWaitMax = max(c.ReplicaFetchWaitMax, min(defaultFetchMaxWait, c.ReplicaLagTimeMax/2))
 	}
 	return c
 }
@@ -440,7 +460,8 @@ func withLongPollFollowers(c scenario.BrokerConfig) scenario.BrokerConfig {
 // that polls in a tight loop gets the record no sooner and causes a thousand times as many events.
 func withLongPollFetch(c scenario.ConsumerConfig) scenario.ConsumerConfig {
 	if c.FetchMinBytes <= 1 {
-		c.FetchMinBytes, c.FetchMaxWait = 1, max(c.FetchMaxWait, defaultFetchMaxWait)
+		c.FetchMinBytes = 1
+		c.FetchMaxWait = max(c.FetchMaxWait, defaultFetchMaxWait)
 	}
 	return c
 }

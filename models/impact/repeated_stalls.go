@@ -24,7 +24,8 @@ func (o *Outcome) addOtherStalls(p *batch.PartitionImpact, t *compressedTimeline
 // stall recurs, for example with every request timeout.
 func (t *compressedTimeline) intervalsApartFrom(longest TimeInterval, simulated []batch.Interval) (others []TimeInterval) {
 	for _, g := range simulated {
-		span, from := t.toIncidentInterval(g), g.From-t.warmup+maxHealthyResponseGap
+		span := t.toIncidentInterval(g)
+		from := g.From - t.warmup + maxHealthyResponseGap
 		next, _ := slices.BinarySearch(t.faultEventTimes, from+1)
 		if next > 0 && next < len(t.faultEventTimes) && g.To-t.warmup >= t.faultEventTimes[next] && 2*from > t.faultEventTimes[next-1]+t.faultEventTimes[next] {
 			span.From += max(0, t.timeSkippedBeforeEvent(next))

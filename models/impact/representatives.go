@@ -43,8 +43,10 @@ func (s *Sampler) findRepresentatives() representatives {
 		topics := allIndexes(len(s.spec.Topics))
 		return representatives{topics, topics, topics, allIndexes(len(s.spec.Groups))}
 	}
-	writes, groups := make([]profile, len(s.spec.Topics)), make([]profile, len(s.spec.Groups))
-	incidents, baselines := slices.Clone(writes), slices.Clone(writes)
+	writes := make([]profile, len(s.spec.Topics))
+	groups := make([]profile, len(s.spec.Groups))
+	incidents := slices.Clone(writes)
+	baselines := slices.Clone(writes)
 	members := make([]int, len(s.spec.Topics))
 	for g := range s.spec.Groups {
 		for _, t := range s.spec.Groups[g].Topics {
@@ -68,8 +70,13 @@ func (s *Sampler) findRepresentatives() representatives {
 
 // writeProfile describes the settings of a topic and its producers, without their total rate.
 func (s *Sampler) writeProfile(topic int) (p profile) {
-	t, clients := s.spec.Topics[topic], &s.topicClientsByIndex[topic]
-	t.Name, t.Partitions, t.Assignment, t.Settings, t.Config = "", 0, nil, nil, withoutLogCleanup(t.Config)
+	t := s.spec.Topics[topic]
+	clients := &s.topicClientsByIndex[topic]
+	t.Name = ""
+	t.Partitions = 0
+	t.Assignment = nil
+	t.Settings = nil
+	t.Config = withoutLogCleanup(t.Config)
 	p.addSettings(&t, clients.isForwardedTo)
 	for _, x := range clients.distinctProducerConfigs {
 		c := &x.Config
@@ -79,8 +86,12 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 		p.addSize(float64(x.Rate.Peak)/clients.peakRate(), weakInfluence)
 		p.addSize((c.Linger + time.Millisecond).Seconds(), 2*strongInfluence) // Latency is nearly proportional to it.
 		p.addSize(float64(max(1, c.BatchSize)), weakInfluence)
-		x.RecordSize, x.Instances, x.Rate = scenario.RecordSize{}, 0, scenario.RateCurve{}
-		c.CompressionRatio, c.Linger, c.BatchSize = 0, 0, 0
+		x.RecordSize = scenario.RecordSize{}
+		x.Instances = 0
+		x.Rate = scenario.RateCurve{}
+		c.CompressionRatio = 0
+		c.Linger = 0
+		c.BatchSize = 0
 		p.addSettings(&x)
 	}
 	return p
@@ -89,7 +100,8 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 // topicProfiles adds the consumers and the load to the profile of a topic's writes. members is the size of its largest
 // group.
 func (s *Sampler) topicProfiles(topic int, writes profile, members int) (incident, baseline profile) {
-	clients, partitions := &s.topicClientsByIndex[topic], s.spec.Topics[topic].Partitions
+	clients := &s.topicClientsByIndex[topic]
+	partitions := s.spec.Topics[topic].Partitions
 	writes.addSettings(clients.distinctConsumerGroups)
 	if slices.Contains(clients.needsShortFetches, true) {
 		writes.addSettings(clients.needsShortFetches)
@@ -113,7 +125,8 @@ func (s *Sampler) groupProfile(group int, writes profile) profile {
 		minUtilization, minProcessingTime = 0.01, 500 * time.Microsecond
 	)
 	g := withGenericRack(s.spec, s.spec.Groups[group])
-	topic, p := g.Topics[0], profile{writes.settings, slices.Clone(writes.sizes)}
+	topic := g.Topics[0]
+	p := profile{writes.settings, slices.Clone(writes.sizes)}
 	members, rate := s.peakMemberLoad(group)
 	utilization := rate * g.Processing.Time.Seconds() / float64(max(1, g.Processing.Threads))
 	if utilization >= maxUtilization || g.IsShareGroup() {
@@ -128,9 +141,22 @@ func (s *Sampler) groupProfile(group int, writes profile) profile {
 	// A producer instance fills one partition at a time, so its rate determines the bursts that a consumer receives.
 	burst := utilization * members / float64(max(1, s.topicClientsByIndex[topic].producerInstanceCount))
 	p.addSize(max(burst, 1.0/groupBaselineMemberCount), 2*strongInfluence)
-	g.Name, g.Topics, g.Members, g.Settings, g.Autoscaler, g.Startup = "", nil, 0, nil, nil, 0
-	g.Forward, g.State, g.Nodes, g.Zones, g.Windows, g.Concurrency = nil, nil, nil, nil, nil, 0
-	g.Processing.Time, g.Processing.P99, g.Processing.Failing, g.Config.Quota = 0, 0, nil, scenario.Quota{}
+	g.Name = ""
+	g.Topics = nil
+	g.Members = 0
+	g.Settings = nil
+	g.Autoscaler = nil
+	g.Startup = 0
+	g.Forward = nil
+	g.State = nil
+	g.Nodes = nil
+	g.Zones = nil
+	g.Windows = nil
+	g.Concurrency = 0
+	g.Processing.Time = 0
+	g.Processing.P99 = 0
+	g.Processing.Failing = nil
+	g.Config.Quota = scenario.Quota{}
 	if g.Delivery != scenario.ExactlyOnce {
 		g.Writer = nil
 	} else {
@@ -193,7 +219,8 @@ func (s *Sampler) representIncident(x *Incident) (sampled *Incident, factor floa
 	if !s.spec.IsLarge() {
 		return x, 1
 	}
-	sampled, factor = new(*x), 1
+	sampled = new(*x)
+	factor = 1
 	sampled.TopicIndex = s.representatives.ofIncidents[x.TopicIndex]
 	sampled.PlacementClasses = sortedUniquePlacements(slices.Concat(x.PlacementClasses, x.PlacementsOfAllTopics))
 	sampled.AffectedLeaderFraction = math.Exp2(math.Round(math.Log2(x.AffectedLeaderFraction)))
@@ -204,7 +231,8 @@ func (s *Sampler) representIncident(x *Incident) (sampled *Incident, factor floa
 		}
 	}
 	if s.isRateSensitive(x) { // Each producer instance loses about one batch, so keep the rate of an instance.
-		own, other := &s.topicClientsByIndex[x.TopicIndex], &s.topicClientsByIndex[sampled.TopicIndex]
+		own := &s.topicClientsByIndex[x.TopicIndex]
+		other := &s.topicClientsByIndex[sampled.TopicIndex]
 		factor = float64(own.producerInstanceCount) / float64(other.producerInstanceCount)
 	} else if x.RatePerPartition > 0 {
 		doublings := math.Log2(float64(x.RatePerPartition))

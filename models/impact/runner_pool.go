@@ -28,7 +28,8 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 		return nil, err
 	}
 	total := spec.Replications
-	out, errs := make([]T, total), make([]error, total)
+	out := make([]T, total)
+	errs := make([]error, total)
 	numbers := make(chan int, total)
 	for i := range total {
 		numbers <- i

@@ -49,7 +49,12 @@ func (k *sampleKey) encode() string {
 		} {
 			text = binary.AppendVarint(text, n)
 		}
-		f.At, f.Duration, f.Kind, f.Target.Kind, f.Target.Node, f.Topic = 0, 0, 0, 0, 0, 0
+		f.At = 0
+		f.Duration = 0
+		f.Kind = 0
+		f.Target.Kind = 0
+		f.Target.Node = 0
+		f.Topic = 0
 		if !reflect.ValueOf(&f).Elem().IsZero() {
 			rest.faults = k.faults
 		}
@@ -100,7 +105,8 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	low := sampleKey{topicIndex: incident.TopicIndex, faults: t.faults, placementClasses: s.simulatedPlacementClasses(incident), log2Rate: stallTimingLog2Rate, utilizationPercent: roundUtilization(incident.Utilization), warmup: t.warmup}
 	low.earlierConfigChanges = incident.EarlierConfigChanges
 	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
-	low.faults, low.startsWithFirstController = withoutBrokersAbove(low.faults, low.affectedBrokerCount), incident.StartsWithFirstController
+	low.faults = withoutBrokersAbove(low.faults, low.affectedBrokerCount)
+	low.startsWithFirstController = incident.StartsWithFirstController
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	low.partitionsPerLeader = clients.reducedPartitionsPerLeader(incident)
 	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) { // Lower the rate for large records, because a pause is simulated with their full size.
@@ -161,7 +167,8 @@ func (s *Sampler) connectionLoadRatio(incident *Incident, k *sampleKey) float64 
 			simulated += k.partitionCountForPlacement(c)
 		}
 	}
-	clients, led := &s.topicClientsByIndex[incident.TopicIndex], s.ledPartitionCount(incident.TopicIndex)
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	led := s.ledPartitionCount(incident.TopicIndex)
 	full := led * float64(incident.RatePerPartition) * clients.simulatedProducerFraction()
 	return full / (float64(max(1, simulated)) * float64(k.rate()))
 }
@@ -207,7 +214,8 @@ func (c *topicClients) reducedPartitionsPerLeader(incident *Incident) map[Placem
 	if len(incident.PartitionsPerLeader) == 0 || !c.hasAcksAllProducer() {
 		return nil
 	}
-	counts, limit := map[PlacementClass]int{}, min(maxCount, c.maxPartitionsInFlight())
+	counts := map[PlacementClass]int{}
+	limit := min(maxCount, c.maxPartitionsInFlight())
 	for _, class := range incident.PlacementClasses {
 		n := int(math.Ceil(float64(incident.PartitionsPerLeader[class]) * c.simulatedProducerFraction()))
 		if n > maxExactCount {
@@ -262,7 +270,8 @@ func (k *sampleKey) healthyPartitionCount(ledShare float64) int {
 // placements mention. affectedBrokersShareRack is true if several brokers fail and no partition has
 // replicas on two of them.
 func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack bool) {
-	highestInClasses, maxPerPartition := 0, 0
+	highestInClasses := 0
+	maxPerPartition := 0
 	for _, c := range incident.PlacementClasses {
 		affected := 0
 		for i := range len(c) {

@@ -106,7 +106,9 @@ func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Rep
 // began.
 func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *scenario.Spec {
 	topic := incident.TopicIndex
-	reduced.Topics, reduced.Producers, reduced.Groups = slices.Clone(reduced.Topics), slices.Clone(reduced.Producers), slices.Clone(reduced.Groups)
+	reduced.Topics = slices.Clone(reduced.Topics)
+	reduced.Producers = slices.Clone(reduced.Producers)
+	reduced.Groups = slices.Clone(reduced.Groups)
 	reduced.Topics[0].Name = s.spec.Topics[topic].Name
 	for at, i := range s.topicClientsByIndex[topic].producerIndexes {
 		kind := s.topicClientsByIndex[topic].configIndexByProducer[at]
@@ -149,14 +151,16 @@ func DescribeFaults(faults []scenario.Fault) string {
 		at   time.Duration
 		text string
 	}
-	events, counts := make([]event, len(faults)), map[event]int{}
+	events := make([]event, len(faults))
+	counts := map[event]int{}
 	for i := range faults {
 		events[i] = event{faults[i].At, describeFault(&faults[i]).one}
 		counts[events[i]]++
 	}
 	var phrases []string
 	for i, e := range events {
-		text, repeats := e.text, counts[e]
+		text := e.text
+		repeats := counts[e]
 		if repeats == 0 { // An equal event has been described.
 			continue
 		}

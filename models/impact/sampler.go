@@ -89,9 +89,11 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	if cache == nil {
 		cache = &Cache{}
 	}
-	maxLoad, minCount := defaultMaxLog2Rate, minSampleCount
+	maxLoad := defaultMaxLog2Rate
+	minCount := minSampleCount
 	if options.ExtrapolateHighRates {
-		maxLoad, minCount = approximateMaxLog2Rate, 1
+		maxLoad = approximateMaxLog2Rate
+		minCount = 1
 	}
 	s := &Sampler{
 		Cache: cache, maxLog2Rate: maxLoad, hasCoarseStalls: options.CoarseStalls, keptWaits: selectWaits(spec),

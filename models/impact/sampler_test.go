@@ -76,7 +76,8 @@ func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		led, followed := outcomes[0], outcomes[1]
+		led := outcomes[0]
+		followed := outcomes[1]
 		checkDurationBetween(t, "time without a leader", led.LeaderlessTime, 7*time.Second, 10300*time.Millisecond)
 		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.LeaderlessTime-time.Second, led.LeaderlessTime+2*time.Second)
 		if followed.LeaderlessTime != 0 || followed.ProduceStall != (TimeInterval{}) {
@@ -154,7 +155,8 @@ func TestSamplersShareCache(t *testing.T) {
 	var cache Cache
 	simulated := 0
 	sample := func(text string, options Options) []result.Incident {
-		options.SamplesPerIncident, options.Workers = cmp.Or(options.SamplesPerIncident, 12), 2
+		options.SamplesPerIncident = cmp.Or(options.SamplesPerIncident, 12)
+		options.Workers = 2
 		options.Progress = func(string, int, int) { simulated++ }
 		sampler := NewSampler(mustParse(t, text), options)
 		if _, err := sampler.Outcomes(t.Context(), crashIncident(0, 10, 10*time.Minute), 0); err != nil {

@@ -25,7 +25,8 @@ type ShareCollapse struct {
 
 // MeanTimeToOnset returns the maximum likelihood estimate of the mean time to a partition's collapse.
 func (c *ShareCollapse) MeanTimeToOnset() time.Duration {
-	exposure, count := time.Duration(0), 0
+	exposure := time.Duration(0)
+	count := 0
 	for _, onset := range c.Onsets {
 		exposure += min(onset, c.SampleDuration)
 		if onset != scenario.Forever {
@@ -59,7 +60,8 @@ func (s *Sampler) ShareCollapse(ctx context.Context, topic, group int, rate, max
 // findShareCollapse finds the partitions that have collapsed when the load of a baseline ends. step is
 // the time between the points of the runs' series.
 func findShareCollapse(spec *scenario.Spec, runs []baselineRun, step time.Duration) ShareCollapse {
-	g, partitions := &spec.Groups[0], spec.Topics[0].Partitions
+	g := &spec.Groups[0]
+	partitions := spec.Topics[0].Partitions
 	c := ShareCollapse{SampleDuration: spec.Duration, BacklogRecords: collapsedBacklog(g, partitions)}
 	layout := tally.NewTimeSeriesLayout(spec)
 	for i := range runs {

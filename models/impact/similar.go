@@ -73,7 +73,8 @@ func divideIntoCells(lists [][]int, keyOf func(int) string) (cells [][]int) {
 			key := keyOf(i)
 			at, found := cellByKey[key]
 			if !found {
-				at, cells = len(cells), append(cells, nil)
+				at = len(cells)
+				cells = append(cells, nil)
 				cellByKey[key] = at
 			}
 			cells[at] = append(cells[at], i)
@@ -100,7 +101,8 @@ func mostCentral(profiles []profile, cell []int) int {
 			sums[k] += size
 		}
 	}
-	central, least := cell[0], math.Inf(1)
+	central := cell[0]
+	least := math.Inf(1)
 	for _, i := range cell {
 		distance := 0.0
 		for k, size := range profiles[i].sizes {
@@ -108,7 +110,8 @@ func mostCentral(profiles []profile, cell []int) int {
 			distance += float64(difference * difference)
 		}
 		if distance < least {
-			central, least = i, distance
+			central = i
+			least = distance
 		}
 	}
 	return central

@@ -84,7 +84,8 @@ func (s *Sampler) synchronousBaseline(ctx context.Context, producer, indexInTopi
 // partitions, producer instances and records as in the full scenario, so that it saturates at the
 // same point. The producer configuration with index measured has no rate limit.
 func (s *Sampler) synchronousSpec(p *scenario.Producer, measured int) *scenario.Spec {
-	topic, latency := s.spec.Topics[p.Topic], EstimateSynchronousLatency(s.spec, p)
+	topic := s.spec.Topics[p.Topic]
+	latency := EstimateSynchronousLatency(s.spec, p)
 	producers := slices.Clone(s.topicClientsByIndex[p.Topic].distinctProducerConfigs)
 	producers[measured].Rate.Peak = unit.Rate(float64(producers[measured].Instances) / latency.Seconds())
 	rate := 0.0
@@ -100,10 +101,16 @@ func (s *Sampler) synchronousSpec(p *scenario.Producer, measured int) *scenario.
 	share := partitions / float64(topic.Partitions)
 	for i := range producers {
 		x := &producers[i]
-		x.Name, x.Instances, x.Rate.Peak = reducedProducerName(i), max(1, int(math.Round(float64(x.Instances)*share))), x.Rate.Peak*unit.Rate(share)
+		x.Name = reducedProducerName(i)
+		x.Instances = max(1, int(math.Round(float64(x.Instances)*share)))
+		x.Rate.Peak = x.Rate.Peak * unit.Rate(share)
 	}
 	producers[measured].Rate.Peak = quantity.MaxRatePerSecond
-	topic.Name, topic.Cluster, topic.Settings, topic.Assignment, topic.Partitions = "topic", 0, nil, nil, int(partitions)
+	topic.Name = "topic"
+	topic.Cluster = 0
+	topic.Settings = nil
+	topic.Assignment = nil
+	topic.Partitions = int(partitions)
 	topic.Config.MaxMessageBytes = scenario.Unbounded // The flow model counts oversized records itself.
 	duration := time.Duration(min(synchronousRecordBudget/(rate*share), maxSynchronousMeasurement.Seconds()) * float64(time.Second))
 	duration = max(duration, minSynchronousMeasurement, minSynchronousRoundTrips*latency, p.CommitEvery)

@@ -145,7 +145,8 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 		case scenario.NetworkPartition:
 			// Wait for a metadata refresh, because until then clients may write to the old leader. Also
 			// wait until leaders have removed the followers that they cannot reach from the ISR.
-			clients, config := &s.topicClientsByIndex[incident.TopicIndex], &s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config
+			clients := &s.topicClientsByIndex[incident.TopicIndex]
+			config := &s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config
 			longest = max(longest, 2*session+leaderDiscoveryTime+max(guarantee.MaxFollowerLag(config)+clients.maxRequestTimeout+connectTimeoutAllowance, clients.maxMetadataAge))
 		default:
 			longest = max(longest, 2*session+leaderDiscoveryTime)
@@ -264,7 +265,8 @@ const maxUnroundedWait = 5 * time.Minute
 // faults.
 func configuredFaultIntervals(spec *scenario.Spec) map[time.Duration]bool {
 	isRandom := func(f scenario.Fault) bool { return f.Process != nil }
-	waits, instants := make(map[time.Duration]bool), batch.FaultBoundaryTimes(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
+	waits := make(map[time.Duration]bool)
+	instants := batch.FaultBoundaryTimes(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution && f.Process.Duration.Mean <= maxUnroundedWait {

@@ -16,7 +16,8 @@ func producersByTopic(spec *scenario.Spec) [][]int {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		for _, t := range p.TopicIndexes() {
-			g.producerIndexesByTopic[t], g.isTopicResolved[t] = append(g.producerIndexesByTopic[t], i), true
+			g.producerIndexesByTopic[t] = append(g.producerIndexesByTopic[t], i)
+			g.isTopicResolved[t] = true
 			if p.Standby != nil {
 				g.addEdge(t, p.Standby.Topic)
 			}

@@ -18,7 +18,8 @@ func HoldsRecordsDuringCommits(p *scenario.Producer) bool {
 func (c *topicClients) removeTransactions(reduced []scenario.Producer) {
 	for i := range reduced {
 		if !c.isForwardedTo && HoldsRecordsDuringCommits(&c.distinctProducerConfigs[i]) {
-			reduced[i].Config.Transactional, reduced[i].CommitEvery = false, 0
+			reduced[i].Config.Transactional = false
+			reduced[i].CommitEvery = 0
 		}
 	}
 }
@@ -36,24 +37,39 @@ func (s *Sampler) asTransactionStateIncident(incident Incident) Incident {
 // stalls for as long as an ordinary producer of the topic would.
 func (s *Sampler) newTransactionStateSampler(options Options) *Sampler {
 	spec := *s.spec
-	spec.Topics, spec.Producers, spec.Groups, spec.Faults = nil, nil, nil, nil
-	spec.Services, spec.Requests = nil, nil // A service refers to its producer by its index.
+	spec.Topics = nil
+	spec.Producers = nil
+	spec.Groups = nil
+	spec.Faults = nil
+	// A service refers to its producer by its index.
+	spec.Services = nil
+	spec.Requests = nil
 	for _, p := range s.spec.Producers {
 		if !HoldsRecordsDuringCommits(&p) {
 			continue
 		}
 		topic := s.spec.Topics[p.Topic]
 		cluster := &spec.Clusters[topic.Cluster]
-		topic.ReplicationFactor, topic.Config.MinInsyncReplicas = min(cluster.Config.TransactionsReplicated, len(cluster.InitialBrokers())), cluster.Config.TransactionsMinISR
-		topic.Name, topic.Config.UncleanElection = "__transaction_state", false
-		p.Topic, p.Topics, p.Standby, p.Instances, p.Arrivals = len(spec.Topics), nil, nil, 1, scenario.PoissonArrivals
-		p.Config.Transactional, p.CommitEvery = false, 0
-		spec.Topics, spec.Producers = append(spec.Topics, topic), append(spec.Producers, p)
+		topic.ReplicationFactor = min(cluster.Config.TransactionsReplicated, len(cluster.InitialBrokers()))
+		topic.Config.MinInsyncReplicas = cluster.Config.TransactionsMinISR
+		topic.Name = "__transaction_state"
+		topic.Config.UncleanElection = false
+		p.Topic = len(spec.Topics)
+		p.Topics = nil
+		p.Standby = nil
+		p.Instances = 1
+		p.Arrivals = scenario.PoissonArrivals
+		p.Config.Transactional = false
+		p.CommitEvery = 0
+		spec.Topics = append(spec.Topics, topic)
+		spec.Producers = append(spec.Producers, p)
 	}
 	if len(spec.Topics) == 0 {
 		return nil
 	}
-	options.Cache, options.Progress = s.Cache, nil // Progress must not be called concurrently.
+	// Progress must not be called concurrently.
+	options.Cache = s.Cache
+	options.Progress = nil
 	sampler := NewSampler(&spec, options)
 	sampler.unroundedWaitTimes = s.unroundedWaitTimes
 	return sampler

@@ -98,7 +98,8 @@ func (n *originalNames) addOnce(reduced, original string) {
 // It omits the broker and the users that have no counterpart there.
 func (n originalNames) translate(o wait.Observation) wait.Observation {
 	sampled := o.Origin.Path
-	o.At, o.Origin = 0, wait.Origin{Path: wait.Path{Faults: sampled.Faults}}
+	o.At = 0
+	o.Origin = wait.Origin{Path: wait.Path{Faults: sampled.Faults}}
 	if sampled.Broker > 0 && sampled.Broker <= len(n.brokerIDs) {
 		o.Origin.Broker = n.brokerIDs[sampled.Broker-1]
 	}
@@ -161,7 +162,8 @@ func (w LatencyWaits) Observations() (all []wait.Observation) {
 		for _, o := range s.observations {
 			o.Weight *= s.factor
 			if o.Weight > 0 {
-				all, total = append(all, w.names.translate(o)), total+o.Weight
+				all = append(all, w.names.translate(o))
+				total += o.Weight
 			}
 		}
 	}

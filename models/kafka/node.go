@@ -17,7 +17,9 @@ type NodeConnectionState struct {
 // being established, then the broker with the oldest connection attempt. It scans all n nodes
 // starting at index first, and returns -1 if none is usable (NetworkClient.leastLoadedNode).
 func LeastLoadedNode(n, first int, node func(i int) NodeConnectionState) int {
-	ready, connecting, idle := -1, -1, -1
+	ready := -1
+	connecting := -1
+	idle := -1
 	var fewestInFlight int
 	var oldestAttempt sim.Time
 	for k := range n {
@@ -25,13 +27,15 @@ func LeastLoadedNode(n, first int, node func(i int) NodeConnectionState) int {
 		switch v := node(i); {
 		case v.Ready:
 			if ready < 0 || v.InFlightRequests < fewestInFlight {
-				ready, fewestInFlight = i, v.InFlightRequests
+				ready = i
+				fewestInFlight = v.InFlightRequests
 			}
 		case v.Connecting:
 			connecting = i
 		case !v.Unavailable:
 			if idle < 0 || v.LastConnectAttempt < oldestAttempt {
-				idle, oldestAttempt = i, v.LastConnectAttempt
+				idle = i
+				oldestAttempt = v.LastConnectAttempt
 			}
 		}
 	}

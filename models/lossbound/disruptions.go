@@ -104,7 +104,8 @@ func addOutages(cases [][]disruption, cluster int, outages []Outage) {
 		for _, disruptions := range cases {
 			for i := range disruptions {
 				if d := &disruptions[i]; d.explains(&o) {
-					isExplained, d.InSyncAt = true, max(d.InSyncAt, o.InSyncAt)
+					isExplained = true
+					d.InSyncAt = max(d.InSyncAt, o.InSyncAt)
 				}
 			}
 		}
@@ -112,7 +113,8 @@ func addOutages(cases [][]disruption, cluster int, outages []Outage) {
 			continue
 		}
 		d := newDisruption(scenario.BrokerCrash, stops, []node{o.Broker}, o.StartAt, 0)
-		d.RestartAt, d.InSyncAt = o.RestartAt, max(o.InSyncAt, addTimes(o.RestartAt, rejoinTime))
+		d.RestartAt = o.RestartAt
+		d.InSyncAt = max(o.InSyncAt, addTimes(o.RestartAt, rejoinTime))
 		if o.IsRunning {
 			d.effect = cutsOff
 		}
@@ -159,12 +161,14 @@ func (l *layout) disruptionsOf(f *scenario.Fault, cluster int, earlier []disrupt
 // rollingRestartSteps returns one disruption for each broker of a rolling restart. A step takes two
 // heartbeat intervals, to shut down and to be unfenced, in addition to the downtime and the startup.
 func (l *layout) rollingRestartSteps(f *scenario.Fault, cluster int) (steps []disruption) {
-	c, at := &l.spec.Clusters[cluster], f.At
+	c := &l.spec.Clusters[cluster]
+	at := f.At
 	for _, b := range l.targetChoices(f, &f.Target, cluster, nil)[0] {
 		downtime := addTimes(f.Duration, 2*c.Config.HeartbeatInterval, c.Brokers[b-1].Hardware.CleanLoad.Median)
 		step := newDisruption(f.Kind, stops, []node{b}, at, downtime)
 		step.InSyncAt = addTimes(step.RestartAt, f.Pause)
-		steps, at = append(steps, step), step.InSyncAt
+		steps = append(steps, step)
+		at = step.InSyncAt
 	}
 	return steps
 }
@@ -218,7 +222,8 @@ func linkDisruptions(c *scenario.Cluster, f *scenario.Fault, a, b []node) []disr
 	isAffected := func(x, y node) bool {
 		return x != y && (slices.Contains(a, x) && slices.Contains(b, y) || slices.Contains(b, x) && slices.Contains(a, y))
 	}
-	voters, isTotal := votersOf(c), f.Kind == scenario.NetworkPartition || f.Loss >= 1
+	voters := votersOf(c)
+	isTotal := f.Kind == scenario.NetworkPartition || f.Loss >= 1
 	mayBeActive := slices.DeleteFunc(slices.Clone(voters), func(v node) bool {
 		reached := slices.DeleteFunc(slices.Clone(voters), func(other node) bool { return isAffected(v, other) })
 		return isTotal && 2*len(reached) <= len(voters)

@@ -33,7 +33,8 @@ func newLayout(spec *scenario.Spec, seed uint64) *layout {
 		l.partitions[t] = make([]partition, len(placed))
 		first := make([]assignment, len(placed))
 		for p, replicas := range placed {
-			first[p].replicas, l.partitions[t][p].assignments = replicas, first[p:p+1:p+1]
+			first[p].replicas = replicas
+			l.partitions[t][p].assignments = first[p : p+1 : p+1]
 		}
 	}
 	if spec.HasReplicaMoves() {
@@ -51,7 +52,9 @@ func (l *layout) addReassignments() {
 	for t := range l.partitions {
 		for i := range l.partitions[t] {
 			p := &l.partitions[t][i]
-			all, initial, topics = append(all, p), append(initial, p.assignments[0].replicas), append(topics, t)
+			all = append(all, p)
+			initial = append(initial, p.assignments[0].replicas)
+			topics = append(topics, t)
 		}
 	}
 	for c := range spec.Clusters {

@@ -52,7 +52,8 @@ func (r *Run) Fill(counts *tally.Counts) {
 		generated[i] = counts.Producers[i].Generated
 	}
 	for i, byTopic := range r.recordsAtRisk(counts.Spec, generated) {
-		p, arrivals := &counts.Producers[i], counts.Spec.Producers[i].Arrivals
+		p := &counts.Producers[i]
+		arrivals := counts.Spec.Producers[i].Arrivals
 		if p.ByTopic == nil {
 			p.MaxPossibleAckedLoss = r.boundOf(byTopic[0], arrivals, &p.RecordCounts)
 			continue
@@ -158,7 +159,8 @@ func writersByTopic(spec *scenario.Spec, generated []int64) [][]writer {
 func backlogPeriodsOf(spec *scenario.Spec, producer int) (periods []guarantee.TimeWindow) {
 	p := &spec.Producers[producer]
 	for i := 0; p.HasOutbox && i < len(spec.Faults); i++ {
-		f, length := &spec.Faults[i], time.Duration(0)
+		f := &spec.Faults[i]
+		length := time.Duration(0)
 		switch {
 		case p.Standby != nil && zones.LosesRegion(spec, f, p.Location):
 			length = min(f.Duration, zones.TakeoverTime(spec, f, p)-f.At)

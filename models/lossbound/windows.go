@@ -82,7 +82,8 @@ func (r *topicRisk) episodesOf(p *partition, disruptions []disruption) (episodes
 			if e.MayAffectLeader {
 				episodes = append(episodes, e)
 			}
-			e, down = episode{ReplicaFault: guarantee.ReplicaFault{Kind: d.Kind, StartAt: d.StartAt}}, down[:0]
+			e = episode{ReplicaFault: guarantee.ReplicaFault{Kind: d.Kind, StartAt: d.StartAt}}
+			down = down[:0]
 		} else {
 			e.IsCompound = true
 		}
@@ -92,7 +93,8 @@ func (r *topicRisk) episodesOf(p *partition, disruptions []disruption) (episodes
 		}
 		down = e.add(d, replicas, down, r.topic.ReplicationFactor)
 		if countIn(leaders, d.nodes) > 0 || d.StartAt < displacedUntil {
-			e.MayAffectLeader, displacedUntil = true, max(displacedUntil, leadersRestoredAt(r.cluster, d.InSyncAt))
+			e.MayAffectLeader = true
+			displacedUntil = max(displacedUntil, leadersRestoredAt(r.cluster, d.InSyncAt))
 			e.noteLeaderFault(d)
 		}
 	}
@@ -121,7 +123,8 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, repl
 			continue
 		}
 		if i := slices.IndexFunc(down, func(o replicaOutage) bool { return o.broker == b }); i >= 0 {
-			down[i].restartAt, down[i].inSyncAt = max(down[i].restartAt, d.RestartAt), max(down[i].inSyncAt, d.InSyncAt)
+			down[i].restartAt = max(down[i].restartAt, d.RestartAt)
+			down[i].inSyncAt = max(down[i].inSyncAt, d.InSyncAt)
 			down[i].isStopped = down[i].isStopped || d.effect == stops
 		} else {
 			down = append(down, replicaOutage{b, d.RestartAt, d.InSyncAt, d.effect == stops})
@@ -133,9 +136,11 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, repl
 		}
 		e.offline.To = slices.MaxFunc(down, func(a, b replicaOutage) int { return cmp.Compare(a.restartAt, b.restartAt) }).restartAt
 	}
-	e.StoppedReplicaCount, e.lastFaultAt = max(e.StoppedReplicaCount, len(down)), d.StartAt
+	e.StoppedReplicaCount = max(e.StoppedReplicaCount, len(down))
+	e.lastFaultAt = d.StartAt
 	e.stoppedProcessCount = max(e.stoppedProcessCount, countStopped(down))
-	e.DestroysData, e.wipesDisk = e.DestroysData || d.DestroysData, e.wipesDisk || d.wipesDisk
+	e.DestroysData = e.DestroysData || d.DestroysData
+	e.wipesDisk = e.wipesDisk || d.wipesDisk
 	return down
 }
 
@@ -167,7 +172,8 @@ func (e *episode) noteLeaderFault(d *disruption) {
 	if end == scenario.Forever && d.effect == stops && d.Kind != scenario.BrokerPause {
 		end = d.StartAt // The broker accepts no more writes, and never regains leadership.
 	}
-	e.lastElectionAt, e.RestartAt = max(e.lastElectionAt, end), max(e.RestartAt, d.RestartAt)
+	e.lastElectionAt = max(e.lastElectionAt, end)
+	e.RestartAt = max(e.RestartAt, d.RestartAt)
 }
 
 // leaderMovesOf returns an episode for each reassignment that changes a partition's preferred
@@ -211,8 +217,10 @@ const maxDirtyPageAge = 35 * time.Second
 // fallen behind at the start of the episode. A broker that returns with an empty disk may become
 // the leader too, and the other replicas then truncate their whole logs (kafka.md A.6, A.8).
 func (r *topicRisk) riskWindows(e *episode, acks scenario.Acks) []guarantee.TimeWindow {
-	config, replicas := &r.cluster.Config, r.topic.ReplicationFactor
-	maxLag, losesData := guarantee.MaxFollowerLag(config), e.DestroysData || e.wipesDisk
+	config := &r.cluster.Config
+	replicas := r.topic.ReplicationFactor
+	maxLag := guarantee.MaxFollowerLag(config)
+	losesData := e.DestroysData || e.wipesDisk
 	switch {
 	case replicas == 1 && !losesData, e.preservesAcked(acks, &r.topic, r.cluster): // A single replica never truncates its log.
 		return nil

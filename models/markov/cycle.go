@@ -37,14 +37,16 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 		weights, lengths = slices.Grow(weights, runs-len(weights)), slices.Grow(lengths, runs-len(lengths))
 		for len(weights) < runs {
 			lost := c.simulateUntilRecoveryOrLoss(initialRate)
-			logWeight, weight := math.Inf(-1), math.Exp(c.logLikelihoodRatio)
+			logWeight := math.Inf(-1)
+			weight := math.Exp(c.logLikelihoodRatio)
 			if lost {
 				logWeight = c.logLikelihoodRatio
 				if onLoss != nil {
 					onLoss(weight, c.activeOutageSteps)
 				}
 			}
-			weights, lengths = append(weights, logWeight), append(lengths, 1/initialRate+float64(weight*c.elapsedYears))
+			weights = append(weights, logWeight)
+			lengths = append(lengths, 1/initialRate+float64(weight*c.elapsedYears))
 		}
 		if e := estimateFromWeights(weights, lengths); e.Warning() == "" || runs >= maxRuns {
 			return e
@@ -82,7 +84,11 @@ const minOutageProbability = 0.5
 // are down, and reports whether all replicas went down. initialRate is the total outage rate while
 // all replicas are up.
 func (c *outageCycle) simulateUntilRecoveryOrLoss(initialRate float64) (lost bool) {
-	c.pendingRepairs, c.activeOutageSteps, c.activeOutageMask, c.logLikelihoodRatio, c.elapsedYears = c.pendingRepairs[:0], c.activeOutageSteps[:0], 0, 0, 0
+	c.pendingRepairs = c.pendingRepairs[:0]
+	c.activeOutageSteps = c.activeOutageSteps[:0]
+	c.activeOutageMask = 0
+	c.logLikelihoodRatio = 0
+	c.elapsedYears = 0
 	c.startOutage(initialRate)
 	for len(c.pendingRepairs) > 0 {
 		if c.allReplicasDown() {

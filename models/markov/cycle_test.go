@@ -34,7 +34,8 @@ func knownLossRateCases() []knownLossRateCase {
 	wide := Outage{RatePerYear: 1e-3}
 	wide.DrawDuration = func(s *rng.Stream) time.Duration { return s.LognormalDuration(time.Hour, 5*time.Hour) }
 	sigma := math.Log(5) / rng.StdNormalP99
-	rare, frequent := Outage{RatePerYear: 0.876, MeanDuration: time.Hour}, Outage{RatePerYear: 2920, MeanDuration: time.Hour}
+	rare := Outage{RatePerYear: 0.876, MeanDuration: time.Hour}
+	frequent := Outage{RatePerYear: 2920, MeanDuration: time.Hour}
 	return []knownLossRateCase{
 		// The divisors below are the published mean times to data loss, in hours, that
 		// TestMeanTimeToLossMatchesPublishedValues checks.
@@ -80,7 +81,8 @@ func TestLossRateConfidenceIntervalCoverage(t *testing.T) {
 	const repeats = 200
 	runs := effort.ByTestMode(0, 2000, 50_000)
 	for _, k := range knownLossRateCases() {
-		covered, mean := 0, 0.0
+		covered := 0
+		mean := 0.0
 		for seed := range uint64(repeats) {
 			e := k.replicaSet.simulateLossRate(runs, 0, seed, nil)
 			if e.Interval.Contains(k.lossesPerYear) {
@@ -128,7 +130,8 @@ func TestLossPathsRecordOutageOrder(t *testing.T) {
 	t.Parallel()
 	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, RatePerYear: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, RatePerYear: 1, MeanDuration: 100 * time.Hour}}}
 	paths, rate := SimulateLossPaths(s, 20_000, 0, 1)
-	all, last := 0.0, 0.0
+	all := 0.0
+	last := 0.0
 	for _, p := range paths {
 		all += p.LossesPerYear
 		if len(p.OverlappingOutages) != 2 || p.OverlappingOutages[0].Start != 0 || p.OverlappingOutages[1].Start >= p.OverlappingOutages[0].Duration {

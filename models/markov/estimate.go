@@ -60,7 +60,9 @@ func estimateFromWeights(logWeights, lengths []float64) Estimate {
 		return e
 	}
 	weights := make([]float64, len(logWeights)) // Scale the weights relative to the largest one, so that they do not underflow.
-	total, squares, length := 0.0, 0.0, 0.0
+	total := 0.0
+	squares := 0.0
+	length := 0.0
 	for i, l := range logWeights {
 		length += lengths[i]
 		if math.IsInf(l, -1) {

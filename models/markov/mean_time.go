@@ -27,7 +27,9 @@ func (r rateMatrix) meanFirstPassageTime(to int) float64 {
 	time := make([]float64, len(r))
 	remaining := make([]int, len(r)) // indexes of the Markov chain's states that are not yet eliminated
 	for i := range r {
-		rates[i], remaining[i], time[i] = slices.Clone(r[i]), i, 1
+		rates[i] = slices.Clone(r[i])
+		remaining[i] = i
+		time[i] = 1
 	}
 	absorbing := make([]bool, len(r)) // for each state, whether the Markov chain never leaves it
 	for k := len(rates) - 1; k >= 0; k-- {

@@ -74,7 +74,9 @@ func TestMeanTimeToLossMatchesXORingElephantsPaper(t *testing.T) {
 // replicas that fail one by one at rates f and recover at rates r, the mean time until one more is
 // down is m[i] = 1/f[i] + r[i]/f[i] · m[i−1] (Feller, volume 1, chapter XIV).
 func TestTinyRatesKeepFullPrecision(t *testing.T) {
-	rates, sum, m := replicaFailureMarkovChain(6, 1e-6, 1, false), 0.0, 0.0
+	rates := replicaFailureMarkovChain(6, 1e-6, 1, false)
+	sum := 0.0
+	m := 0.0
 	for down := range 6 {
 		repairRate := 0.0
 		if down > 0 {

@@ -13,7 +13,9 @@ import (
 
 func TestSameSeedGivesSameEstimate(t *testing.T) {
 	set := knownLossRateCases()[1].replicaSet
-	first, again, other := set.simulateLossRate(1000, 0, 7, nil), set.simulateLossRate(1000, 0, 7, nil), set.simulateLossRate(1000, 0, 8, nil)
+	first := set.simulateLossRate(1000, 0, 7, nil)
+	again := set.simulateLossRate(1000, 0, 7, nil)
+	other := set.simulateLossRate(1000, 0, 8, nil)
 	if first != again || first == other {
 		t.Errorf("seed 7 gives %v and %v, seed 8 %v", first.Value, again.Value, other.Value)
 	}

@@ -138,13 +138,15 @@ func (p *NodePools) ReleasePod(now sim.Time, m PodID) (promoted PodStartTime, mo
 	if !p.hasNodes(m.GroupIndex) || p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node == nil {
 		return PodStartTime{}, false
 	}
-	np, n := p.poolOf(m.GroupIndex), p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node
+	np := p.poolOf(m.GroupIndex)
+	n := p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node
 	np.removeIdleNodes(now)
 	p.unassignPod(now, m)
 	np.removePod(n, m)
 	if promoted.PodID, moved = np.fillFreedPodSlot(now, n); moved {
 		s := &p.assignmentsByGroupAndPod[promoted.GroupIndex][promoted.PodIndex]
-		promoted.NodeReadyAt, s.node = max(now, n.readyAt), n
+		promoted.NodeReadyAt = max(now, n.readyAt)
+		s.node = n
 		p.longestNodeWaitByGroup[promoted.GroupIndex] = max(p.longestNodeWaitByGroup[promoted.GroupIndex], now.Sub(s.requestedAt))
 	}
 	np.reconcileSpareCapacity(now)
@@ -168,7 +170,8 @@ func (p *NodePools) LoseNode(now sim.Time, f *scenario.Fault) (lost []PodID, res
 	if p.NodeReadyAt(PodID{f.Target.Group, 0}) > now {
 		return nil, now
 	}
-	np, n := p.poolOf(f.Target.Group), p.assignmentsByGroupAndPod[f.Target.Group][0].node
+	np := p.poolOf(f.Target.Group)
+	n := p.assignmentsByGroupAndPod[f.Target.Group][0].node
 	np.removeIdleNodes(now)
 	np.removeNode(now, n)
 	if f.Duration < np.config.EvictAfter+np.config.Start {
@@ -213,7 +216,8 @@ func (p *NodePools) FillNodeMetrics(end sim.Time, s *tally.Counts) {
 	}
 	for g := range p.assignmentsByGroupAndPod {
 		if p.hasNodes(g) {
-			s.Groups[g].LongestWaitForKubernetesNode, s.Groups[g].NodeSeconds = p.longestNodeWaitByGroup[g], nodeSeconds[p.spec.Groups[g].Nodes.Pool]
+			s.Groups[g].LongestWaitForKubernetesNode = p.longestNodeWaitByGroup[g]
+			s.Groups[g].NodeSeconds = nodeSeconds[p.spec.Groups[g].Nodes.Pool]
 		}
 		for _, np := range p.assignmentsByGroupAndPod[g] {
 			if np.node != nil {

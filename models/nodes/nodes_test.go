@@ -60,7 +60,8 @@ func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
 }
 
 func TestReservedCapacityIsExclusiveToItsGroup(t *testing.T) {
-	shared, reserved := newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, false)), newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
+	shared := newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, false))
+	reserved := newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
 	checkStartMinutes(t, "the first who come", schedulePods(shared, 5, 0, 4, 12), 5, 5, 5, 5, 5, 5, 5, 5)
 	checkStartMinutes(t, "the others", schedulePods(shared, 6, 1, 4, 6), 8, 8)
 	checkStartMinutes(t, "the first who come beside reserved room", schedulePods(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8, 8, 8, 8)
@@ -111,7 +112,8 @@ func TestNodeLossEvictsItsPods(t *testing.T) {
 // capacity, that spare and reserved capacity is available or requested, and that no pod waits
 // longer than a node takes to start.
 func TestNodesAreNeverOvercommitted(t *testing.T) {
-	p, draws := newPoolsForOneHourRun(newTestGroup(5, 1, false), newTestGroup(2, 2, true), newTestGroup(7, 0, false)), rng.New(1, "test", "nodes")
+	p := newPoolsForOneHourRun(newTestGroup(5, 1, false), newTestGroup(2, 2, true), newTestGroup(7, 0, false))
+	draws := rng.New(1, "test", "nodes")
 	now := sim.Time(0)
 	for range 5000 {
 		now = now.Add(draws.UniformDuration(0, time.Minute))
@@ -125,7 +127,8 @@ func TestNodesAreNeverOvercommitted(t *testing.T) {
 		default:
 			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.GroupIndex}, Duration: draws.UniformDuration(0, 6*time.Minute)})
 		}
-		free, held := 0, 0
+		free := 0
+		held := 0
 		for _, n := range p.pools[0].nodes {
 			free += 4 - len(n.pods)
 			if len(n.pods) > 4 {

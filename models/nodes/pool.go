@@ -34,7 +34,8 @@ func (np *nodePool) addNode(now, ready sim.Time) *node {
 	for at > 0 && np.nodes[at-1].readyAt > ready {
 		at--
 	}
-	np.nodes, np.freePodSlots = slices.Insert(np.nodes, at, &node{requestedAt: now, readyAt: ready}), np.freePodSlots+np.config.Members
+	np.nodes = slices.Insert(np.nodes, at, &node{requestedAt: now, readyAt: ready})
+	np.freePodSlots += np.config.Members
 	return np.nodes[at]
 }
 
@@ -60,13 +61,15 @@ func (np *nodePool) totalNodeSeconds(end sim.Time) float64 {
 }
 
 func (np *nodePool) addPod(n *node, m PodID) *node {
-	n.pods, np.freePodSlots = append(n.pods, m), np.freePodSlots-1
+	n.pods = append(n.pods, m)
+	np.freePodSlots--
 	return n
 }
 
 func (np *nodePool) removePod(n *node, m PodID) {
 	at := slices.Index(n.pods, m)
-	n.pods, np.freePodSlots = slices.Delete(n.pods, at, at+1), np.freePodSlots+1
+	n.pods = slices.Delete(n.pods, at, at+1)
+	np.freePodSlots++
 }
 
 // packInitialPod puts a pod that exists at the start of the run on the last node, adding a node if
@@ -131,7 +134,8 @@ func (np *nodePool) reconcileSpareCapacity(now sim.Time) {
 	for np.freePodSlots < np.targetSparePodSlots {
 		np.addNode(now, now.Add(np.config.Start))
 	}
-	most, empty := (np.freePodSlots-np.targetSparePodSlots)/np.config.Members, 0
+	most := (np.freePodSlots - np.targetSparePodSlots) / np.config.Members
+	empty := 0
 	for i := len(np.nodes) - 1; i >= 0 && empty < most; i-- {
 		if len(np.nodes[i].pods) == 0 {
 			empty++

@@ -40,7 +40,8 @@ type balancer struct {
 }
 
 func newBalancer(c *scenario.Cluster, seed uint64) *balancer {
-	racks, n := c.Racks(), len(c.InitialBrokers())
+	racks := c.Racks()
+	n := len(c.InitialBrokers())
 	b := &balancer{
 		leaders: make([]int, n), replicas: make([]int, n), topicReplicas: make([]int, n), replicasByRack: make([]int, len(racks)),
 		random: rng.New(seed, "cluster/"+c.Name, "balanced placement"),
@@ -112,11 +113,14 @@ type load [3]int
 // broker's ID.
 func (b *balancer) addReplica(excludedIDs []int, loadOf func(broker int) load) int {
 	n := len(b.replicas)
-	best, least, start := -1, load{}, b.random.IntN(n)
+	best := -1
+	least := load{}
+	start := b.random.IntN(n)
 	for k := range n {
 		i := (start + k) % n
 		if l := loadOf(i); (best < 0 || slices.Compare(l[:], least[:]) < 0) && !slices.Contains(excludedIDs, i+1) {
-			best, least = i, l
+			best = i
+			least = l
 		}
 	}
 	b.replicas[best]++

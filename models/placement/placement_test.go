@@ -20,7 +20,8 @@ func balancedSpec(brokers, racks, topics, partitions, replicationFactor int) *sc
 }
 
 func countByBroker(brokers int, partitions [][]int) (leaders, replicas []int) {
-	leaders, replicas = make([]int, brokers), make([]int, brokers)
+	leaders = make([]int, brokers)
+	replicas = make([]int, brokers)
 	for _, ids := range partitions {
 		leaders[ids[0]-1]++
 		for _, id := range ids {
@@ -67,7 +68,8 @@ func TestBalancedPlacementIsEvenAndRackAware(t *testing.T) {
 				}
 			}
 			for _, ids := range all {
-				brokers, racks := countDistinct(ids, func(id int) int { return id }), countDistinct(ids, func(id int) int { return (id - 1) % c.racks })
+				brokers := countDistinct(ids, func(id int) int { return id })
+				racks := countDistinct(ids, func(id int) int { return (id - 1) % c.racks })
 				if brokers != c.replicationFactor || racks != min(c.racks, c.replicationFactor) {
 					t.Fatalf("%s, seed %d: replicas %v", c.name, seed, ids)
 				}

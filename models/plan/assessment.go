@@ -21,13 +21,16 @@ type Assessment struct {
 // Assess calculates the limits and the headroom of the scenario's cluster. d is the scenario's load.
 func Assess(spec *scenario.Spec, d *Demand, b *BrokerCapacity) *Assessment {
 	spec = d.withLocalRetention(spec)
-	f, n := newLimitFinder(spec, new(workload.PartitionFractionCache)), len(spec.Clusters[0].Brokers)
+	f := newLimitFinder(spec, new(workload.PartitionFractionCache))
+	n := len(spec.Clusters[0].Brokers)
 	a := &Assessment{Limits: f.findLimits(b, 0), Usages: d.ResourceUsages(b, n), finder: f, capacity: b}
-	rates, room := f.retainedRates(0), d.diskReserveFactor(b, n)
+	rates := f.retainedRates(0)
+	room := d.diskReserveFactor(b, n)
 	bytes, doubled := room*f.fullestDiskBytes(rates, 1), room*f.fullestDiskBytes(rates, 2)
 	a.RequiredDiskSize = bytes / DiskSpace.maxUtilization(Healthy)
 	if i := slices.IndexFunc(a.Usages, func(u ResourceUsage) bool { return u.Resource == DiskSpace }); i >= 0 {
-		a.Usages[i].Load, a.Usages[i].FixedLoad = bytes, max(0, bytes-(doubled-bytes))
+		a.Usages[i].Load = bytes
+		a.Usages[i].FixedLoad = max(0, bytes-(doubled-bytes))
 	}
 	return a
 }
@@ -35,7 +38,8 @@ func Assess(spec *scenario.Spec, d *Demand, b *BrokerCapacity) *Assessment {
 // LimitsWithBrokers returns the limits after the partitions have been rebalanced over n brokers.
 func (a *Assessment) LimitsWithBrokers(n int) []Limit {
 	spec := withBrokerCount(a.finder.DeclaredSpec(), n)
-	spec.Clusters[0].BalancedLeaders, spec.Topics = true, slices.Clone(spec.Topics)
+	spec.Clusters[0].BalancedLeaders = true
+	spec.Topics = slices.Clone(spec.Topics)
 	for t := range spec.Topics {
 		spec.Topics[t].Assignment = nil
 	}
@@ -44,12 +48,15 @@ func (a *Assessment) LimitsWithBrokers(n int) []Limit {
 
 // withBrokerCount returns a copy of a scenario whose first cluster has n brokers, spread over its racks.
 func withBrokerCount(spec *scenario.Spec, n int) *scenario.Spec {
-	resized, racks := *spec, spec.Clusters[0].Racks()
+	resized := *spec
+	racks := spec.Clusters[0].Racks()
 	resized.Clusters = slices.Clone(spec.Clusters)
 	c := &resized.Clusters[0]
-	c.Brokers, c.Added = slices.Repeat(c.Brokers[:1], n), 0
+	c.Brokers = slices.Repeat(c.Brokers[:1], n)
+	c.Added = 0
 	for i := range c.Brokers {
-		c.Brokers[i].ID, c.Brokers[i].Rack = i+1, racks[i%len(racks)]
+		c.Brokers[i].ID = i + 1
+		c.Brokers[i].Rack = racks[i%len(racks)]
 	}
 	return &resized
 }
@@ -60,7 +67,8 @@ func (d *Demand) withLocalRetention(spec *scenario.Spec) *scenario.Spec {
 	result.Topics = slices.Clone(spec.Topics)
 	for t := range result.Topics {
 		if c := &result.Topics[t].Config; d.tiersTopic(c) {
-			c.Tiered.Enabled, c.Tiered.LocalRetentionTime = true, d.LocalRetention
+			c.Tiered.Enabled = true
+			c.Tiered.LocalRetentionTime = d.LocalRetention
 		}
 	}
 	return &result

@@ -107,7 +107,8 @@ func (m *InstanceType) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 		IsReplacedOnFailure: m.isReplacedOnFailure,
 	}
 	if disk.IsManaged() {
-		b.DiskWriteRate, b.DiskReadRate = m.VolumeBandwidth, m.VolumeBandwidth
+		b.DiskWriteRate = m.VolumeBandwidth
+		b.DiskReadRate = m.VolumeBandwidth
 	}
 	if disk.Volume != nil {
 		b.DiskWriteRate = min(m.VolumeBandwidth, disk.Throughput)

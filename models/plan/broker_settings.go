@@ -23,9 +23,12 @@ const maxDefaultMinISR = 2
 // default a few large brokers take many hours to catch up.
 func (p *Plan) ReplicaFetchers(d *Demand) int {
 	h, _ := scenario.HardwareByName(p.hardwareProfile()) // The name always exists.
-	leader, follower, leaders := scenario.Broker{Hardware: h}, scenario.Broker{Hardware: h}, p.Brokers-1
+	leader := scenario.Broker{Hardware: h}
+	follower := scenario.Broker{Hardware: h}
+	leaders := p.Brokers - 1
 	if d.Zones > 1 {
-		follower.Rack, leaders = "other", p.Brokers-p.Brokers/d.Zones
+		follower.Rack = "other"
+		leaders = p.Brokers - p.Brokers/d.Zones
 	}
 	// Kafka's striped placement gives a broker the same few leaders for most of its partitions.
 	leaders = min(leaders, ceilInt(d.ReplicationFactor-1))
@@ -47,7 +50,8 @@ func (p *Plan) ReplicaFetchers(d *Demand) int {
 // which may be nil, then the provider's defaults and those that the plan chooses.
 func (p *Plan) brokerSettings(was *scenario.Cluster, d *Demand) (settings []scenario.Setting) {
 	const fetchers, selector = "num.replica.fetchers", "replica.selector.class"
-	planned, a := map[string]string{}, p.Adapter(was, d)
+	planned := map[string]string{}
+	a := p.Adapter(was, d)
 	choose := func(name, value string) {
 		if a == nil || a.Platform.Broker.Accepts(name) {
 			planned[name] = value

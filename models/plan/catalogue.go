@@ -141,9 +141,11 @@ func decodeCatalogue(source []byte, options ...yaml.DecodeOption) (*Catalogue, e
 		return nil, err
 	}
 	for i := 0; c.Managed != nil && i < len(c.Machines); i++ {
-		c.Machines[i].maxUtilization, c.Machines[i].isReplacedOnFailure = c.Managed.MaxUtilization, c.Managed.ReplacesBrokers
+		c.Machines[i].maxUtilization = c.Managed.MaxUtilization
+		c.Machines[i].isReplacedOnFailure = c.Managed.ReplacesBrokers
 	}
-	c.Provider, c.Title = cmp.Or(c.Provider, "custom"), cmp.Or(c.Title, "Self-managed Kafka")
+	c.Provider = cmp.Or(c.Provider, "custom")
+	c.Title = cmp.Or(c.Title, "Self-managed Kafka")
 	c.cheapestInstanceType = slices.MinFunc(c.Machines, func(a, b InstanceType) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
 	return c, nil
 }

@@ -14,7 +14,8 @@ import (
 func TestParseCatalogueHandlesWindowsEncodings(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	aws, utf16 := hardware.CatalogueYAML("aws"), "\xff\xfe"
+	aws := hardware.CatalogueYAML("aws")
+	utf16 := "\xff\xfe"
 	for _, c := range string(aws) {
 		utf16 += string([]byte{byte(c), byte(c >> 8)})
 	}

@@ -18,7 +18,8 @@ func typicalDemand() *Demand {
 // plan.
 func TestPlansAreSufficientAndMinimal(t *testing.T) {
 	t.Parallel()
-	c, d := AWSCatalogue(), typicalDemand()
+	c := AWSCatalogue()
+	d := typicalDemand()
 	plans, rejected := ChoosePlans(c, d)
 	if len(plans)+len(rejected) != len(c.Machines) {
 		t.Errorf("%d machines have a plan and %d none, of %d", len(plans), len(rejected), len(c.Machines))
@@ -52,7 +53,8 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 func TestCandidateBrokerCountsGiveEveryBrokerLeaders(t *testing.T) {
 	t.Parallel()
 	for zones, want := range map[int][]int{1: {1, 2, 3, 4}, 2: {2, 6, 10}, 3: {3, 6, 12, 15, 21}} {
-		d, n := Demand{Zones: zones}, 0
+		d := Demand{Zones: zones}
+		n := 0
 		for _, next := range want {
 			n = d.nextBalancedBrokerCount(n)
 			if n != next {

@@ -33,7 +33,9 @@ func (d *Demand) HasLeaderOnlyReads() bool { return d.leaderOnlyReadShare > 0 }
 
 // readShareOf returns the fraction of the bytes that the matching groups read.
 func readShareOf(spec *scenario.Spec, matches func(*scenario.Group) bool) float64 {
-	rates, total, matching := spec.PartitionWriteRatesByTopic(0), 0.0, 0.0
+	rates := spec.PartitionWriteRatesByTopic(0)
+	total := 0.0
+	matching := 0.0
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			bytes := rates[t] * float64(spec.Topics[t].Partitions)

@@ -65,7 +65,8 @@ const (
 
 // monthlyCost returns the bill of a cluster with the given number of dedicated controllers.
 func (c *Catalogue) monthlyCost(p *Plan, d *Demand, controllers int) MonthlyCost {
-	cluster, zones := MonthlyCost{Lines: c.clusterCostLines(p, d, controllers)}, c.zoneTransferCost(d, d.FetchesFromFollowers)
+	cluster := MonthlyCost{Lines: c.clusterCostLines(p, d, controllers)}
+	zones := c.zoneTransferCost(d, d.FetchesFromFollowers)
 	consumers := max(float64(d.FixedConsumers), float64(p.ConsumersPerGroup)*d.ConsumerGroupsPerByte)
 	if d.Autoscaled {
 		consumers = cmp.Or(d.SimulatedConsumers, consumers*d.MeanToPeakRatio)
@@ -89,7 +90,8 @@ func (c *Catalogue) monthlyCost(p *Plan, d *Demand, controllers int) MonthlyCost
 
 // clusterCostLines returns the prices of brokers, storage and controllers, before the negotiated discount.
 func (c *Catalogue) clusterCostLines(p *Plan, d *Demand, controllers int) []CostLineItem {
-	n, paidHours := float64(p.Brokers), float64(hoursPerMonth)
+	n := float64(p.Brokers)
+	paidHours := float64(hoursPerMonth)
 	if c.Managed == nil {
 		paidHours *= 1 - c.Discounts.Commitment
 	}
@@ -166,7 +168,8 @@ func (d *Demand) CrossZoneTraffic(fetchFromFollower bool) unit.ByteRate {
 		return 0
 	}
 	z := float64(d.Zones)
-	remoteFraction, replication := 1-1/z, d.followersInOtherZones()
+	remoteFraction := 1 - 1/z
+	replication := d.followersInOtherZones()
 	share := d.followerReadShare
 	if fetchFromFollower {
 		share = 1 - d.leaderOnlyReadShare

@@ -31,7 +31,8 @@ func priceOf(t *testing.T, d *Demand, instanceType string, brokers int, disk uni
 // of each volume free. Its month has 730 h instead of 720 h, which accounts for up to 1.4 %.
 func TestMSKBillsAgreeWithAWSSizingScript(t *testing.T) {
 	t.Parallel()
-	small, large := constantDemand(20*mbPerSecond, 3*day), constantDemand(200*mbPerSecond, day)
+	small := constantDemand(20*mbPerSecond, 3*day)
+	large := constantDemand(200*mbPerSecond, day)
 	for _, c := range []struct {
 		demand       *Demand
 		instanceType string
@@ -59,7 +60,8 @@ func TestLargeBillsReconcileWithPublishedTotals(t *testing.T) {
 	const gbPerGiB, tieredShare = 1.073741824, 1 - 4./168
 	d := typicalDemand()
 	d.SetLoad(DailyLoad{Peak: 2000 * mbPerSecond, PeakToTrough: 1, Retention: 7 * day, LocalRetention: 4 * time.Hour})
-	d.FetchesFromFollowers, d.ConsumerGroupsPerByte = true, 3
+	d.FetchesFromFollowers = true
+	d.ConsumerGroupsPerByte = 3
 	for _, c := range []struct {
 		instanceType                                                            string
 		brokerShare, volumePrice, objectPrice, transferPrice, tieredReads, want float64
@@ -70,7 +72,8 @@ func TestLargeBillsReconcileWithPublishedTotals(t *testing.T) {
 		{"Standard_D8s_v5", 1, 0.081, 0.018, 0, 0, 45768},
 	} {
 		h, _ := scenario.HardwareByName(c.instanceType)
-		prices, bill := ProviderCatalogue(ProviderOf(h)), priceOf(t, d, c.instanceType, 50, 2592*unit.GB)
+		prices := ProviderCatalogue(ProviderOf(h))
+		bill := priceOf(t, d, c.instanceType, 50, 2592*unit.GB)
 		t.Logf("%s: %.0f %v", c.instanceType, bill.Total(), bill.Lines)
 		got := bill.PriceOf(CostBrokers)/c.brokerShare*730/720 + c.tieredReads + 50*2592*c.volumePrice + gbPerGiB*(bill.PriceOf(CostObjectStorage)*tieredShare*c.objectPrice/prices.ObjectStoragePrice+
 			bill.PriceOf(CostZoneTransfer)*c.transferPrice/max(prices.ZoneTransferPrice, 1e-9))
@@ -111,7 +114,8 @@ func TestTransferAndStandbyCosts(t *testing.T) {
 func TestCommitmentAppliesOnlyToOwnInstances(t *testing.T) {
 	t.Parallel()
 	for provider, committed := range map[string][]string{"aws": {CostBrokers, CostControllers}, "msk": nil} {
-		c, d := ProviderCatalogue(provider), typicalDemand()
+		c := ProviderCatalogue(provider)
+		d := typicalDemand()
 		list := c.BestPlan(d)
 		c.Discounts = Discounts{Negotiated: 0.1, Commitment: 0.5}
 		discounted := c.monthlyCost(list, d, controllerCount)
@@ -135,7 +139,8 @@ func TestCommitmentAppliesOnlyToOwnInstances(t *testing.T) {
 func TestSavingStepsReachCheapestCombination(t *testing.T) {
 	t.Parallel()
 	for _, provider := range hardware.Providers() {
-		c, req := ProviderCatalogue(provider), &SizingRequest{Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true}
+		c := ProviderCatalogue(provider)
+		req := &SizingRequest{Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true}
 		req.Demand.SetLoad(DailyLoad{Peak: 100 * mbPerSecond, PeakToTrough: 4, Retention: 3 * day})
 		stated := c.BestPlan(&req.Demand)
 		price := stated.Cost.Total()

@@ -175,7 +175,9 @@ type BrokerTraffic struct {
 // Source: AWS, "Best practices for right-sizing your Apache Kafka clusters" (2022), equation 1, for
 // lost = 0. For lost > 0 the same count is applied to the surviving brokers.
 func (d *Demand) TrafficPerBroker(n int, s ClusterState) BrokerTraffic {
-	perBroker, lost, reads := float64(d.PeakIngress)/float64(n), d.fractionOfBrokersDown(n, s), d.ConsumerGroupsPerByte
+	perBroker := float64(d.PeakIngress) / float64(n)
+	lost := d.fractionOfBrokersDown(n, s)
+	reads := d.ConsumerGroupsPerByte
 	t := BrokerTraffic{NetworkIn: unit.ByteRate(perBroker * d.ReplicationFactor)}
 	if s == CatchingUp {
 		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // Use the consumers' full speed if it exceeds the speed required to catch up in time.

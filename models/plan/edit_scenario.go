@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // ApplyToScenario returns a scenario's source with its cluster replaced by the planned one. If the
@@ -47,7 +47,9 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 		return source
 	}
 	var edits []rewrite.ScalarEdit
-	group, sizes := 0, SizeGroups(spec, d.catchUpSpeedup()) // These sizes allow for skewed keys.
+	// These sizes allow for skewed keys.
+	group := 0
+	sizes := SizeGroups(spec, d.catchUpSpeedup())
 	for _, item := range root.Get("consumers").Items {
 		if group >= len(spec.Groups) || len(item.Entries) == 0 {
 			break
@@ -58,7 +60,8 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 			consumers = max(consumers, sizes[group].Consumers)
 		}
 		pods := g.PodCountForConsumers(consumers)
-		scaler, members := item.Get("autoscaler"), item.Get("members")
+		scaler := item.Get("autoscaler")
+		members := item.Get("members")
 		switch {
 		case g.Autoscaler != nil && g.Autoscaler.Max >= pods:
 		case g.Autoscaler != nil && scaler.Get("max") != nil:

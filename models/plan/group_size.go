@@ -22,7 +22,8 @@ type GroupSize struct {
 // SizeGroups returns, for each group, the fewest consumers with which its limit in FindLimits is at least traffic.
 // If no number is enough, it returns the fewest that reach the highest limit. A group never shrinks.
 func SizeGroups(spec *scenario.Spec, traffic float64) []GroupSize {
-	f, sizes := newLimitFinder(spec, new(workload.PartitionFractionCache)), make([]GroupSize, len(spec.Groups))
+	f := newLimitFinder(spec, new(workload.PartitionFractionCache))
+	sizes := make([]GroupSize, len(spec.Groups))
 	for i := range sizes {
 		sizes[i] = f.sizeGroup(f.Spec.Groups[i], traffic)
 	}
@@ -33,7 +34,8 @@ func (f *limitFinder) sizeGroup(g scenario.Group, traffic float64) GroupSize {
 	var records []float64
 	var counts []groups.PartitionCount
 	for _, t := range g.Topics {
-		records, counts = append(records, f.records[t]...), append(counts, groups.PartitionCount(len(f.records[t])))
+		records = append(records, f.records[t]...)
+		counts = append(counts, groups.PartitionCount(len(f.records[t])))
 	}
 	size := GroupSize{Consumers: g.MaxMembers()}
 	rate, partitionRate := f.consumerThroughput(&g)
@@ -41,14 +43,16 @@ func (f *limitFinder) sizeGroup(g scenario.Group, traffic float64) GroupSize {
 	if g.IsShareGroup() {
 		return GroupSize{Consumers: needed, Traffic: math.Inf(1)}
 	}
-	most, hottest := len(records), slices.Max(records)
+	most := len(records)
+	hottest := slices.Max(records)
 	if g.Config.Assignor == scenario.RangeAssignor { // It divides each topic on its own, so further consumers stay idle.
 		most = int(slices.Max(counts))
 	}
 	g.Autoscaler = nil
 	for g.Members = max(size.Consumers, min(needed, most)); size.Traffic < traffic; g.Members++ {
 		if reached := min(rate/busiestMemberLoad(&g, counts, records), partitionRate/hottest); reached > size.Traffic {
-			size.Consumers, size.Traffic = g.Members, reached
+			size.Consumers = g.Members
+			size.Traffic = reached
 		}
 		if g.Members >= most || size.Traffic >= partitionRate/hottest {
 			break

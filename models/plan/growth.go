@@ -12,8 +12,10 @@ import (
 // to the peak load.
 func (d *Demand) spareBandwidth(b *BrokerCapacity, n int) (in, out float64) {
 	t := d.TrafficPerBroker(n, Healthy)
-	network, disk := unit.ByteRate(b.shareOf(NetworkIn, float64(n))), unit.ByteRate(b.shareOf(DiskThroughput, float64(n)))
-	networkRate, writeRate := unit.ByteRate(b.NetworkRate*network), unit.ByteRate(b.DiskWriteRate*disk)
+	network := unit.ByteRate(b.shareOf(NetworkIn, float64(n)))
+	disk := unit.ByteRate(b.shareOf(DiskThroughput, float64(n)))
+	networkRate := unit.ByteRate(b.NetworkRate * network)
+	writeRate := unit.ByteRate(b.DiskWriteRate * disk)
 	in = min(float64(networkRate-t.NetworkIn), float64(writeRate-t.DiskWrite))
 	return max(0, in), max(0, min(float64(networkRate-t.NetworkOut), float64(b.DiskReadRate*disk)*(1-float64(t.DiskWrite/writeRate))))
 }
@@ -43,9 +45,11 @@ func (d *Demand) EstimateBrokerReplacement(b *BrokerCapacity, n int) Reassignmen
 // (docs/kafka.md, A.14).
 func (d *Demand) estimateReassignment(b *BrokerCapacity, n, full, empty int) ReassignmentEstimate {
 	in, out := d.spareBandwidth(b, n)
-	emptyPerFull, all := float64(empty)/float64(full), float64(full+empty)
+	emptyPerFull := float64(empty) / float64(full)
+	all := float64(full + empty)
 	catchUpRate := min(in, out/emptyPerFull)
-	liveInboundRate, movingFraction := float64(d.PeakIngress)*d.ReplicationFactor/all, min(1, d.ReplicationFactor*float64(empty)/all)
+	liveInboundRate := float64(d.PeakIngress) * d.ReplicationFactor / all
+	movingFraction := min(1, d.ReplicationFactor*float64(empty)/all)
 	outboundRate := (catchUpRate+liveInboundRate)*emptyPerFull + float64(d.PeakIngress)*movingFraction/float64(full)*(d.ReplicationFactor-1)
 	return ReassignmentEstimate{transferTime(float64(d.RetainedBytes)*d.ReplicationFactor/all, catchUpRate), unit.ByteRate(max(catchUpRate+liveInboundRate, outboundRate))}
 }

@@ -37,12 +37,14 @@ func peakTraffic(spec *scenario.Spec, cluster int) Demand {
 		if topic := &spec.Topics[t]; topic.Cluster == cluster {
 			one := topicDemand(spec, t)
 			rate := max(1, float64(one.PeakIngress))
-			in, written = in+rate, written+float64(rate*one.ReplicationFactor)
+			in += rate
+			written += float64(rate * one.ReplicationFactor)
 			read += float64(rate * one.ConsumerGroupsPerByte)
 			replicas += float64(topic.Partitions * topic.ReplicationFactor)
 		}
 	}
-	in, written = max(1, in), max(1, written)
+	in = max(1, in)
+	written = max(1, written)
 	d := Demand{
 		PeakIngress: unit.ByteRate(in), ReplicationFactor: written / in, ConsumerGroupsPerByte: read / in,
 		Partitions: max(1, int(math.Round(replicas*in/written))), ToleratedFailure: ZoneLost, TLSShare: spec.TLSShare(cluster),
@@ -57,7 +59,8 @@ func peakTraffic(spec *scenario.Spec, cluster int) Demand {
 // NewHardwareGuess describes a cluster whose default hardware is saturated, and suggests the cheapest
 // instance type on which the same number of brokers carries the peak traffic.
 func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result.HardwareGuess {
-	c, g := &spec.Clusters[cluster], &result.HardwareGuess{Resource: resource}
+	c := &spec.Clusters[cluster]
+	g := &result.HardwareGuess{Resource: resource}
 	var onDefault []scenario.Broker
 	for _, b := range c.Brokers {
 		if b.Omitted.Has(resource) {

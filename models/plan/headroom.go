@@ -32,7 +32,8 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 	}
 	fit, uses := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}, after.ResourceUsages(b, n)
 	fit.BottleneckAfter = usageClosestToHardLimit(uses)
-	fit.Fits, fit.BottleneckBefore = fit.BottleneckAfter.FractionOfAllowedLoad() <= 1, was[[2]uint8{uint8(fit.BottleneckAfter.Resource), uint8(fit.BottleneckAfter.State)}]
+	fit.Fits = fit.BottleneckAfter.FractionOfAllowedLoad() <= 1
+	fit.BottleneckBefore = was[[2]uint8{uint8(fit.BottleneckAfter.Resource), uint8(fit.BottleneckAfter.State)}]
 	for _, u := range uses {
 		old, known := was[[2]uint8{uint8(u.Resource), uint8(u.State)}]
 		if !known || u.Load <= old.Load {
@@ -42,7 +43,8 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 		if !u.State.IsRecovery() {
 			fit.MaxWorkloadMultiple = min(fit.MaxWorkloadMultiple, room)
 		} else if room < fit.MaxWorkloadMultipleForRecovery {
-			fit.RecoveryBottleneck, fit.MaxWorkloadMultipleForRecovery = u, room
+			fit.RecoveryBottleneck = u
+			fit.MaxWorkloadMultipleForRecovery = room
 		}
 	}
 	if enough := after.FewestSufficientBrokers(b, n, maxBrokerCountMultiple*n); !fit.Fits && enough > 0 {
@@ -95,7 +97,8 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
 		check("producer "+p.Name, "producer_byte_rate", p.Config.Quota.Produce, unit.ByteRate(peak), p.TopicIndexes())
 	}
 	for i := range spec.Groups {
-		g, peak := &spec.Groups[i], unit.ByteRate(0)
+		g := &spec.Groups[i]
+		peak := unit.ByteRate(0)
 		for _, t := range g.Topics {
 			peak += peakIngress(spec, t)
 		}

@@ -123,7 +123,8 @@ func newLimitFinder(spec *scenario.Spec, keyShares *workload.PartitionFractionCa
 	}
 	for t := range spec.Topics {
 		n := spec.Topics[t].Partitions
-		f.records, f.bytes = append(f.records, make([]float64, n)), append(f.bytes, make([]float64, n))
+		f.records = append(f.records, make([]float64, n))
+		f.bytes = append(f.bytes, make([]float64, n))
 	}
 	for i := range f.Streams {
 		s := &f.Streams[i]
@@ -170,7 +171,8 @@ func (f *limitFinder) add(l Limit) {
 
 // addBrokerLimits adds the CPU, network and disk throughput of the busiest broker, and its provider's quotas.
 func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
-	h, brokers := f.placements[0].Broker(1).Hardware, len(f.Spec.Clusters[0].Brokers)
+	h := f.placements[0].Broker(1).Hardware
+	brokers := len(f.Spec.Clusters[0].Brokers)
 	busiest := &f.busiest
 	cleaner := load.Traffic{DiskWrite: f.cleaner.WrittenBytes, DiskRead: f.cleaner.DiskReadBytes}
 	for _, x := range []struct {

@@ -46,11 +46,14 @@ func (f *limitFinder) addClientLimits() {
 func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	var records []float64 // by partition
 	var counts []groups.PartitionCount
-	hottest, hottestTopic := 0.0, 0
+	hottest := 0.0
+	hottestTopic := 0
 	for _, t := range g.Topics {
-		records, counts = append(records, f.records[t]...), append(counts, groups.PartitionCount(len(f.records[t])))
+		records = append(records, f.records[t]...)
+		counts = append(counts, groups.PartitionCount(len(f.records[t])))
 		if most := slices.Max(f.records[t]); most > hottest {
-			hottest, hottestTopic = most, t
+			hottest = most
+			hottestTopic = t
 		}
 	}
 	members := g.MaxMembers()
@@ -98,7 +101,10 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 // addRecordLockLimit adds the in-flight window of a share group on the busiest partition of a topic, given the records
 // per second of one consumer. While the group keeps up, each fetch locks one producer batch, which grows with the traffic.
 func (f *limitFinder) addRecordLockLimit(g *scenario.Group, t int, rate float64) {
-	config, topic, hottest, total := &g.Config.Share, &f.Spec.Topics[t], slices.Max(f.records[t]), sumOf(f.records[t])
+	config := &g.Config.Share
+	topic := &f.Spec.Topics[t]
+	hottest := slices.Max(f.records[t])
+	total := sumOf(f.records[t])
 	l := Limit{
 		Kind: RecordLocks, Group: g.Name, Topic: topic.Name, Name: "the record locks of group " + g.Name + " on topic " + topic.Name, IsEstimate: true,
 		Evidence: fmt.Sprintf("A partition has at most %s records in flight (share.partition.max.record.locks), and a consumer locks a whole batch at a time. The topic has %s.",

@@ -28,11 +28,14 @@ func (f *limitFinder) busiestFetchers(placed *topology.Topology) []fetcherLoad {
 		leader, follower kafka.BrokerID
 		thread           int
 	}
-	c, loads := &f.Spec.Clusters[0], map[fetcher]float64{}
-	window, busiest := c.Windows().Replication(), slices.Repeat([]fetcherLoad{{0, 1}}, placed.BrokerCount())
+	c := &f.Spec.Clusters[0]
+	loads := map[fetcher]float64{}
+	window := c.Windows().Replication()
+	busiest := slices.Repeat([]fetcherLoad{{0, 1}}, placed.BrokerCount())
 	for t := range f.bytes {
 		for p, bytes := range f.bytes[t] {
-			replicas, thread := placed.ReplicasOf(t, p), batch.ReplicaFetcherIndex(f.Spec.Topics[t].Name, p, c.Config.ReplicaFetchers)
+			replicas := placed.ReplicasOf(t, p)
+			thread := batch.ReplicaFetcherIndex(f.Spec.Topics[t].Name, p, c.Config.ReplicaFetchers)
 			for _, follower := range replicas[1:] {
 				key := fetcher{replicas[0], follower, int(thread)}
 				loads[key] += bytes
@@ -50,7 +53,8 @@ func (f *limitFinder) busiestFetchers(placed *topology.Topology) []fetcherLoad {
 // connections leave (an M/G/1 queue with processor sharing).
 func (f *limitFinder) addFetcherLimit() {
 	l := slices.MaxFunc(slices.Concat(f.fetchers...), func(a, b fetcherLoad) int { return cmp.Compare(a.utilization(), b.utilization()) })
-	bandwidth, others := f.bandwidth(), max(0, f.busiest.Resources[host.NetworkOut]-l.bytes)
+	bandwidth := f.bandwidth()
+	others := max(0, f.busiest.Resources[host.NetworkOut]-l.bytes)
 	f.addConnectionLimit(Limit{
 		Kind: ReplicaFetchers, Name: "a single connection of a replica fetcher", IsEstimate: true,
 		Used: serialUtilization(l.utilization(), func(traffic float64) float64 {
@@ -111,7 +115,8 @@ func (f *limitFinder) leaderLoads(producer int, placed *topology.Topology) []lea
 		for _, i := range f.StreamIndexesByTopic[t] {
 			s := &f.Streams[i]
 			for n := 0; s.IsWrittenBy(producer) && n < f.Spec.Topics[t].Partitions; n++ {
-				l, bytes := &loads[placed.ReplicasOf(t, n)[0]-1], float64(f.peaks[i]*s.RecordFractionOfPartition(n)*float64(s.MeanRecordBytes))
+				l := &loads[placed.ReplicasOf(t, n)[0]-1]
+				bytes := float64(f.peaks[i] * s.RecordFractionOfPartition(n) * float64(s.MeanRecordBytes))
 				*l = leaderLoad{l.partitions + 1, l.bytes + bytes, max(l.hottestPartition, bytes)}
 			}
 		}
@@ -151,9 +156,14 @@ func (f *limitFinder) addProducerConnections(producer int) {
 //     The fetcher's own bytes are left out there, because they have been counted already.
 func (f *limitFinder) producerConnectionLoad(r *producers.FullRequest, requests float64, placement, leader int) func(traffic float64) float64 {
 	type queue struct{ messages, otherBytes float64 }
-	c, fetcher, demands := &f.Spec.Clusters[0], f.fetchers[placement][leader], f.demands[placement]
-	in, out := demands[leader].Resources[host.NetworkIn], demands[leader].Resources[host.NetworkOut]
-	seconds, copying, queues := r.Seconds, 0.0, []queue{{1, out}}
+	c := &f.Spec.Clusters[0]
+	fetcher := f.fetchers[placement][leader]
+	demands := f.demands[placement]
+	in := demands[leader].Resources[host.NetworkIn]
+	out := demands[leader].Resources[host.NetworkOut]
+	seconds := r.Seconds
+	copying := 0.0
+	queues := []queue{{1, out}}
 	if n := float64(r.Followers); n > 0 {
 		var followerIn, followerOut float64
 		for _, d := range demands {

@@ -47,7 +47,8 @@ func (f *limitFinder) retainedRates(peak time.Duration) [][]retainedRate {
 		producer int
 		window   time.Duration
 	}
-	all, cache := make([][]retainedRate, len(f.bytes)), map[key]float64{}
+	all := make([][]retainedRate, len(f.bytes))
+	cache := map[key]float64{}
 	for t := range all {
 		all[t] = make([]retainedRate, len(f.bytes[t]))
 		c := &f.Spec.Topics[t].Config
@@ -85,7 +86,8 @@ func (f *limitFinder) fullestDiskBytes(rates [][]retainedRate, traffic float64) 
 	brokers := f.placements[0].BrokerCount()
 	used := make([]float64, len(f.placements)*brokers)
 	for t := range rates {
-		rate, size := math.NaN(), 0.0
+		rate := math.NaN()
+		size := 0.0
 		for p, r := range rates[t] {
 			if raised := max(0, r.usual+float64((traffic-1)*r.inPeak)); raised != rate { // Without keys, all partitions have the same rate.
 				rate = raised
@@ -108,7 +110,9 @@ func (f *limitFinder) addDiskSpaceLimit(b *BrokerCapacity, peak time.Duration) {
 	if b.DiskSize == 0 || b.HasManagedStorage {
 		return
 	}
-	rates, size, allowed := f.retainedRates(peak), float64(b.DiskSize), MaxDiskUsage(f.Spec)
+	rates := f.retainedRates(peak)
+	size := float64(b.DiskSize)
+	allowed := MaxDiskUsage(f.Spec)
 	fits := func(traffic float64) bool { return f.fullestDiskBytes(rates, traffic) < allowed*size }
 	isExceededBeforePeak := peak > 0 && !fits(1)
 	if isExceededBeforePeak {

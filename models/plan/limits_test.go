@@ -75,7 +75,8 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 			continue
 		}
 		h := spec.Clusters[0].Brokers[0].Hardware
-		limits, got := FindLimits(spec, new(CapacityWithLimits(ProviderCatalogue(ProviderOf(h)), h)), c.peak), math.Inf(1)
+		limits := FindLimits(spec, new(CapacityWithLimits(ProviderCatalogue(ProviderOf(h)), h)), c.peak)
+		got := math.Inf(1)
 		if i := slices.IndexFunc(limits, func(l Limit) bool { return l.Name == c.name && l.Kind == c.kind }); i >= 0 {
 			got = limits[i].Traffic
 		}
@@ -90,7 +91,8 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 // network to a connection.
 func TestCapacityGrowsWithBandwidth(t *testing.T) {
 	t.Parallel()
-	previous, kinds := 0.0, map[LimitKind]bool{}
+	previous := 0.0
+	kinds := map[LimitKind]bool{}
 	for bandwidth := 40.0; bandwidth < 1000; bandwidth *= 1.04 {
 		spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
 			{Path: "cluster.hardware.network", Value: fmt.Sprintf("%.0f MB/s", bandwidth)}, {Path: "producers.p.instances", Value: "50"},
@@ -100,7 +102,8 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 		if first.Traffic < previous {
 			t.Errorf("at %.0f MB/s, the capacity drops from %g to %+v", bandwidth, previous, first)
 		}
-		previous, kinds[first.Kind] = first.Traffic, true
+		previous = first.Traffic
+		kinds[first.Kind] = true
 	}
 	if len(kinds) != 2 {
 		t.Errorf("the first limit never changes: %v", kinds)

@@ -30,7 +30,8 @@ func (d *Demand) SetLoad(l DailyLoad) {
 	c := &scenario.RateCurve{
 		Shape: scenario.DiurnalRate, Peak: unit.Rate(l.Peak), Trough: unit.Rate(float64(l.Peak) / l.PeakToTrough), Period: day, Weekend: 1,
 	}
-	d.PeakIngress, d.MeanToPeakRatio = l.Peak, (1+1/l.PeakToTrough)/2
+	d.PeakIngress = l.Peak
+	d.MeanToPeakRatio = (1 + 1/l.PeakToTrough) / 2
 	d.RetainedBytes = unit.Bytes(math.Round(maxRetainedRecords(c, day, l.Retention)))
 	d.PendingDeleteBytes = unit.Bytes(float64(l.Peak) * kafkaconfig.DefaultFileDeleteDelay.Seconds())
 	if l.LocalRetention > 0 {
@@ -70,24 +71,32 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	if in == 0 {
 		return errors.New("the scenario has no traffic; add a producer with a rate")
 	}
-	d.PeakIngress, d.ReplicationFactor, d.ConsumerGroupsPerByte = unit.ByteRate(in), written/in, read/in
+	d.PeakIngress = unit.ByteRate(in)
+	d.ReplicationFactor = written / in
+	d.ConsumerGroupsPerByte = read / in
 	if whole := math.Round(d.ReplicationFactor); math.Abs(d.ReplicationFactor-whole) < 1e-9 { // It is compared with broker counts.
 		d.ReplicationFactor = whole
 	}
-	d.RetainedBytes, d.PendingDeleteBytes = unit.Bytes(kept/d.ReplicationFactor), unit.Bytes(deleted/d.ReplicationFactor)
+	d.RetainedBytes = unit.Bytes(kept / d.ReplicationFactor)
+	d.PendingDeleteBytes = unit.Bytes(deleted / d.ReplicationFactor)
 	d.Partitions = int(math.Round(replicas / d.ReplicationFactor))
-	bytes, records, peaks := 0.0, 0.0, 0.0
+	bytes := 0.0
+	records := 0.0
+	peaks := 0.0
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		c := workload.NewCurve(p.Rate, spec.Duration)
-		n, size := c.Integral(c.End()), float64(p.RecordSize.Mean)*p.Config.CompressionRatio
+		n := c.Integral(c.End())
+		size := float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		if p.Rate.Shape == scenario.DiurnalRate && spec.Duration < p.Rate.Period { // A short run at the peak is not a typical day.
 			n = min(n, p.Rate.MeanRate(0, spec.Duration)*spec.Duration.Seconds())
 		}
-		bytes, records = bytes+n*size, records+n
+		bytes += n * size
+		records += n
 		peaks += float64(c.MaxRate(0, c.End())) * size * spec.Duration.Seconds()
 	}
-	d.MeanToPeakRatio, d.RecordSize = bytes/peaks, unit.Bytes(max(1, bytes/records))
+	d.MeanToPeakRatio = bytes / peaks
+	d.RecordSize = unit.Bytes(max(1, bytes/records))
 	d.workload = spec
 	if spec.HasTieredStorage() {
 		d.setStorageTiers()
@@ -108,10 +117,12 @@ func isClosedLoop(p scenario.Producer) bool { return p.Arrivals == scenario.Send
 // peak ingress is therefore divided by the larger of two counts of busy consumers: that of the
 // busiest group, and the total of all groups divided by the number of groups that read each byte.
 func (d *Demand) setConsumerThroughput(spec *scenario.Spec) {
-	most, all := 0.0, 0.0
+	most := 0.0
+	all := 0.0
 	for i := range spec.Groups {
 		busy := d.busyConsumerCountAtPeak(spec, &spec.Groups[i])
-		most, all = max(most, busy), all+busy
+		most = max(most, busy)
+		all += busy
 		d.initialConsumers += spec.Groups[i].Members
 		if g := &spec.Groups[i]; g.Autoscaler == nil {
 			d.FixedConsumers += g.Members
@@ -135,11 +146,13 @@ func (d *Demand) busyConsumerCountAtPeak(spec *scenario.Spec, g *scenario.Group)
 // meanRecordSize returns the mean size of a topic's records, or the mean over all topics if the
 // topic receives none.
 func (d *Demand) meanRecordSize(spec *scenario.Spec, topic int) float64 {
-	bytes, records := 0.0, 0.0
+	bytes := 0.0
+	records := 0.0
 	for _, in := range spec.TopicInflows(topic) {
 		curve := workload.NewCurve(in.Producer.Rate, spec.Duration)
 		n := curve.Integral(curve.End()) * in.RecordFraction
-		bytes, records = bytes+n*in.MeanRecordBytes, records+n
+		bytes += n * in.MeanRecordBytes
+		records += n
 	}
 	if records == 0 {
 		return float64(d.RecordSize)

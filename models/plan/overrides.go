@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -16,7 +16,8 @@ import (
 // Overrides returns the overrides that replace a scenario's cluster with the planned one. As in ApplyToScenario,
 // the version and the settings of brokers and topics are those that the plan's platform accepts.
 func (p *Plan) Overrides(spec *scenario.Spec, d *Demand) (all []scenario.Override) {
-	c, was := p.Catalogue, &spec.Clusters[0]
+	c := p.Catalogue
+	was := &spec.Clusters[0]
 	set := func(key, value string) {
 		all = append(all, scenario.Override{Path: was.OverridePath() + "." + key, Value: value})
 	}

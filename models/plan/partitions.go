@@ -46,7 +46,8 @@ func (d *Demand) PartitionCountFor(n int) int {
 	for p := first; p <= last; p += n {
 		fewest = min(fewest, d.ConsumersForPartitions(p))
 	}
-	best, most := 0, 0
+	best := 0
+	most := 0
 	for p := first; p <= last; p += n {
 		if 5*d.ConsumersForPartitions(p) > 6*fewest {
 			continue
@@ -55,7 +56,8 @@ func (d *Demand) PartitionCountFor(n int) int {
 			last = min(last, p*5/4)
 		}
 		if have := countDivisors(p); have > most {
-			best, most = p, have
+			best = p
+			most = have
 		}
 	}
 	return best
@@ -93,8 +95,10 @@ func (b *BrokerCapacity) RecommendedReplicas() int {
 
 // ConsumersForGroup returns how many consumers one group of a scenario needs for its own topics.
 func (d *Demand) ConsumersForGroup(spec *scenario.Spec, g *scenario.Group) int {
-	groupDemand, partitions := *d, 0
-	groupDemand.PeakIngress, groupDemand.ConsumerGroupsPerByte = 0, 1
+	groupDemand := *d
+	partitions := 0
+	groupDemand.PeakIngress = 0
+	groupDemand.ConsumerGroupsPerByte = 1
 	for _, t := range g.Topics {
 		groupDemand.PeakIngress += peakIngress(spec, t)
 		partitions += spec.Topics[t].Partitions

@@ -47,14 +47,16 @@ func (c *Catalogue) AdaptDemand(d Demand) Demand {
 	if d.workload != nil {
 		spec := *d.workload
 		spec.Clusters = slices.Clone(spec.Clusters)
-		config, written := &spec.Clusters[0].Config, spec.Clusters[0].Settings
+		config := &spec.Clusters[0].Config
+		written := spec.Clusters[0].Settings
 		s, isSet := kafkaconfig.FindSetting(written, replicationTLSSetting)
 		if !isSet || s.DefaultSource != "" || !c.Platform.Broker.Accepts(s.Name) {
 			config.ReplicationTLS = encryptsReplicas
 		}
 		d.TLSShare = spec.TLSShare(0)
 	} else { // As in Spec.TLSShare, replica traffic counts for both the sender and the receiver.
-		clients, replicas := 1+d.ConsumerGroupsPerByte, 2*(d.ReplicationFactor-1)
+		clients := 1 + d.ConsumerGroupsPerByte
+		replicas := 2 * (d.ReplicationFactor - 1)
 		shareIf := map[bool]float64{true: 1 / (clients + replicas)}
 		d.TLSShare = float64(clients*shareIf[c.Platform.EncryptsClients]) + float64(replicas*shareIf[encryptsReplicas])
 	}

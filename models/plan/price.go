@@ -52,7 +52,8 @@ func BaseTypeName(name string) string {
 // diskSize is 0, the volumes are sized for the demand. If the catalogue lacks the cluster's instance
 // type, the brokers are of the cheapest type that meets the demand, and the result is nil if there is none.
 func (c *Catalogue) PriceCluster(d *Demand, cluster *scenario.Cluster, diskSize unit.Bytes) *Plan {
-	h, s := cluster.Brokers[0].Hardware, candidateClusterSize{len(cluster.Brokers), *d}
+	h := cluster.Brokers[0].Hardware
+	s := candidateClusterSize{len(cluster.Brokers), *d}
 	s.demand.Partitions = d.PartitionCountFor(s.brokers)
 	var p *Plan
 	if m := c.FindInstanceType(h); m != nil {
@@ -81,18 +82,23 @@ func ScenarioClusterPrice(spec *scenario.Spec, cluster int) float64 {
 	if provider == "" {
 		return float64(len(brokers)) * MonthlyPrice(h.PricePerHour)
 	}
-	existing, d, disk := spec.Clusters[cluster], Demand{ToleratedFailure: ZoneLost, FetchesFromFollowers: AllGroupsFetchFromFollowers(spec)}, h.Disk
+	existing := spec.Clusters[cluster]
+	d := Demand{ToleratedFailure: ZoneLost, FetchesFromFollowers: AllGroupsFetchFromFollowers(spec)}
+	disk := h.Disk
 	if d.SetLoadFromScenario(spec) != nil { // The stored data is unknown, so only the traffic and the volumes count.
-		d, disk = peakTraffic(spec, cluster), cmp.Or(h.Disk, unit.TiB)
+		d = peakTraffic(spec, cluster)
+		disk = cmp.Or(h.Disk, unit.TiB)
 		var meanIngress float64
 		for t, rate := range spec.PartitionWriteRatesByTopic(0) {
 			if topic := &spec.Topics[t]; topic.Cluster == cluster {
 				meanIngress += float64(rate * float64(topic.Partitions))
 			}
 		}
-		d.MeanToPeakRatio, d.FetchesFromFollowers = min(1, meanIngress/float64(d.PeakIngress)), AllGroupsFetchFromFollowers(spec)
+		d.MeanToPeakRatio = min(1, meanIngress/float64(d.PeakIngress))
+		d.FetchesFromFollowers = AllGroupsFetchFromFollowers(spec)
 	}
-	existing.Brokers, d.ConsumerThroughput = brokers, cmp.Or(d.ConsumerThroughput, d.PeakIngress)
+	existing.Brokers = brokers
+	d.ConsumerThroughput = cmp.Or(d.ConsumerThroughput, d.PeakIngress)
 	d.SetZoneCountFromCluster(&existing)
 	return ProviderCatalogue(provider).PriceCluster(&d, &existing, disk).Cost.Total()
 }
@@ -126,9 +132,13 @@ func (c *Catalogue) cheapestPlanOfSize(s candidateClusterSize) (cheapest *Plan) 
 // ApplyPublishedLimits adds the limits that a managed service publishes for the hardware, if any.
 func (c *Catalogue) ApplyPublishedLimits(b *BrokerCapacity, h *scenario.Hardware) {
 	q := c.Quotas(h)
-	b.MaxPartitionIngress, b.IsReplacedOnFailure = q.PartitionIngress, q.ReplacesFailedBrokers
+	b.MaxPartitionIngress = q.PartitionIngress
+	b.IsReplacedOnFailure = q.ReplacesFailedBrokers
 	if m := c.FindInstanceType(h); m != nil {
-		b.MaxIngress, b.MaxEgress, b.MaxReplicas, b.HasManagedStorage = m.MaxIngress, m.MaxEgress, m.MaxReplicas, c.HasManagedStorage()
+		b.MaxIngress = m.MaxIngress
+		b.MaxEgress = m.MaxEgress
+		b.MaxReplicas = m.MaxReplicas
+		b.HasManagedStorage = c.HasManagedStorage()
 		b.MaxUtilization = m.maxUtilization
 	}
 }

@@ -53,12 +53,15 @@ func QuotasOf(h *scenario.Hardware) Quotas {
 func (c *Catalogue) Quotas(h *scenario.Hardware) Quotas {
 	q := Quotas{Provider: c.Title, CanRemoveBrokers: true}
 	if s := c.Managed; s != nil {
-		q.PartitionIngress, q.Brokers = s.PartitionThroughput, s.MaxBrokers
-		q.CanRemoveBrokers, q.ReplacesFailedBrokers = s.RemovesBrokers, s.ReplacesBrokers
+		q.PartitionIngress = s.PartitionThroughput
+		q.Brokers = s.MaxBrokers
+		q.CanRemoveBrokers = s.RemovesBrokers
+		q.ReplacesFailedBrokers = s.ReplacesBrokers
 	}
 	if m := c.FindInstanceType(h); m != nil {
 		if v := c.volumeOf(m, h); v != nil {
-			q.VolumeSize, q.CanShrinkVolumes = v.MaxSize, v.CanShrink
+			q.VolumeSize = v.MaxSize
+			q.CanShrinkVolumes = v.CanShrink
 		}
 	}
 	return q

@@ -138,7 +138,8 @@ consumers:
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
-	billing, stats := d.ConsumersForGroup(spec, &spec.Groups[0]), d.ConsumersForGroup(spec, &spec.Groups[1])
+	billing := d.ConsumersForGroup(spec, &spec.Groups[0])
+	stats := d.ConsumersForGroup(spec, &spec.Groups[1])
 	if billing != 8 || stats != 20 {
 		t.Errorf("%d and %d members, want 8 and 20", billing, stats)
 	}

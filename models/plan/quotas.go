@@ -35,7 +35,8 @@ func (c *Catalogue) partitionQuotaConflict(d *Demand) string {
 	if c.Managed == nil || c.Managed.PartitionThroughput == 0 || rate <= float64(c.Managed.PartitionThroughput)*(1+1e-9) {
 		return ""
 	}
-	t, limit := &d.workload.Topics[d.busiestPartition.topic], float64(c.Managed.PartitionThroughput)
+	t := &d.workload.Topics[d.busiestPartition.topic]
+	limit := float64(c.Managed.PartitionThroughput)
 	return fmt.Sprintf("%s allows %s per partition, but a partition of topic %s receives %s. If its keys are spread evenly, the topic needs at least %d partitions.",
 		c.Title, format.ByteRate(limit, 3), t.Name, format.ByteRate(rate, 3), ceilInt(float64(t.Partitions)*rate/limit))
 }
@@ -49,7 +50,8 @@ func ProviderQuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		if !entry.HasThroughputQuota() || slices.ContainsFunc(spec.Producers, isClosedLoop) {
 			continue
 		}
-		c, f := ProviderCatalogue(entry.Provider), newLimitFinder(spec, new(workload.PartitionFractionCache))
+		c := ProviderCatalogue(entry.Provider)
+		f := newLimitFinder(spec, new(workload.PartitionFractionCache))
 		b := CapacityWithLimits(c, h)
 		f.addPartitionQuotas(&b)
 		if len(spec.Clusters) == 1 {
@@ -71,11 +73,16 @@ func ProviderQuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 
 // describeExceededQuota returns a clause that is short enough for the first line of a report.
 func describeExceededQuota(l *Limit, b *BrokerCapacity, provider string) string {
-	subject, quota, scope := "a broker", b.MaxIngress, "of ingress"
+	subject := "a broker"
+	quota := b.MaxIngress
+	scope := "of ingress"
 	if l.Kind == PartitionQuota {
-		subject, quota, scope = "topic "+l.Topic, b.MaxPartitionIngress, "per partition"
+		subject = "topic " + l.Topic
+		quota = b.MaxPartitionIngress
+		scope = "per partition"
 	} else if l.Resource == EgressLimit {
-		quota, scope = b.MaxEgress, "of egress"
+		quota = b.MaxEgress
+		scope = "of egress"
 	}
 	return fmt.Sprintf("%s exceeds %s's %s %s", subject, provider, format.ByteRate(float64(quota), 3), scope)
 }

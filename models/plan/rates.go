@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -57,7 +57,8 @@ func GroupsOverride(spec *scenario.Spec, d Demand, n int) scenario.Override {
 // partition counts of their topics. total is the rate that brokers receive, after compression.
 func RateOverrides(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) []scenario.Override {
 	// The producers of a topic share its traffic equally.
-	producerCounts, partitions := make([]int, len(spec.Topics)), 0
+	producerCounts := make([]int, len(spec.Topics))
+	partitions := 0
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
 			producerCounts[t]++
@@ -73,7 +74,8 @@ func RateOverrides(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) 
 	}
 	var changes []scenario.Override
 	for i := range spec.Producers {
-		p, rate := &spec.Producers[i], 0.0
+		p := &spec.Producers[i]
+		rate := 0.0
 		for _, t := range p.TopicIndexes() {
 			rate += megabytesOf(t) / float64(producerCounts[t])
 		}

@@ -110,14 +110,16 @@ func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
 // AnalyzeBestPlan fills in the fields of a recommendation that depend on its first plan, such as
 // the bottleneck, the trade-offs and the vendors' broker counts.
 func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
-	high, best := req.Demand.Scaled(req.HighLoadFactor), &a.Plans[0]
+	high := req.Demand.Scaled(req.HighLoadFactor)
+	best := &a.Plans[0]
 	b := best.BrokerCapacity()
 	for i := range a.Alternatives {
 		a.Alternatives[i].BottleneckAtBestPlanSize = UsageClosestToLimit(c.usagesWithBrokers(&a.Alternatives[i].Plan, &high, best.Brokers))
 	}
 	a.Savings, a.Tradeoffs = c.findSavings(req, best), c.findTradeoffs(req, &high, best)
 	a.Bottleneck = best.FirstToSaturate(&high)
-	a.LoadFactorAtSaturation, a.LoadFactorAtFullVolumes = a.Bottleneck.LoadFactorAtSaturation(), 0
+	a.LoadFactorAtSaturation = a.Bottleneck.LoadFactorAtSaturation()
+	a.LoadFactorAtFullVolumes = 0
 	if best.Disk.Volume != nil {
 		a.LoadFactorAtFullVolumes = DiskSpace.loadFactorAtSaturation(best.ResourceUsages)
 	}
@@ -126,7 +128,9 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 		a.ResyncTime = high.ResyncTime(&b, best.Brokers, high.ToleratedFailure, ZoneOutageDuration)
 	}
 	largest := best.capacityWithMaxVolume()
-	a.AWSGuideBrokers, a.MSKScriptBrokers, a.MSKExpressBrokers = BrokerCountByAWSGuide(&largest, &high), 0, 0
+	a.AWSGuideBrokers = BrokerCountByAWSGuide(&largest, &high)
+	a.MSKScriptBrokers = 0
+	a.MSKExpressBrokers = 0
 	if k := best.Machine.MSK; k != nil && high.ConsumerGroupsPerByte > 0 {
 		mskDemand := MSKSizingInput{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte), UsesTieredStorage: high.TieredBytes > 0}
 		a.MSKScriptBrokers = k.BrokerCountByMSKScript(&mskDemand)
@@ -147,7 +151,8 @@ func selectPlansToDisplay(plans []Plan, d *Demand) (first, others []Plan) {
 		f := p.FirstToSaturate(d).LoadFactorAtSaturation()
 		if len(first) < maxDisplayedPlans && (p.Brokers < fewest || f > factor*1.1) {
 			first = append(first, p)
-			fewest, factor = min(fewest, p.Brokers), max(factor, f)
+			fewest = min(fewest, p.Brokers)
+			factor = max(factor, f)
 			continue
 		}
 		others = append(others, p)
@@ -182,7 +187,8 @@ func (c *Catalogue) findTradeoffs(req *SizingRequest, d *Demand, best *Plan) []T
 	}
 	if d.ToleratedFailure == ZoneLost {
 		less = *d
-		less.Zones, less.ToleratedFailure = 1, BrokerLost
+		less.Zones = 1
+		less.ToleratedFailure = BrokerLost
 		try("by running in a single zone, which does not survive a zone outage", less)
 	}
 	return all

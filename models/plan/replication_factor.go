@@ -52,7 +52,8 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 // Source: the birth-death chain of n replicas with parallel repairs, for λ·τ far below 1
 // (models/markov solves it exactly).
 func (d *Demand) durabilityNines() float64 {
-	lossesPerYear, repairYears := scenario.DataLossesPerYear(scenario.AWSNVMe), max(d.MaxRereplicationTime, time.Hour).Hours()/year.Hours()
+	lossesPerYear := scenario.DataLossesPerYear(scenario.AWSNVMe)
+	repairYears := max(d.MaxRereplicationTime, time.Hour).Hours() / year.Hours()
 	retainedFraction := float64(d.RetainedBytes+d.TieredBytes) / (float64(d.PeakIngress) * d.MeanToPeakRatio * year.Seconds())
 	return max(0, -math.Log10(d.ReplicationFactor*lossesPerYear*math.Pow(lossesPerYear*repairYears, d.ReplicationFactor-1)*min(1, retainedFraction)))
 }

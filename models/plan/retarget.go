@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // plannedRackNames returns the rack names of a planned cluster. It keeps the names of the
@@ -68,7 +68,8 @@ func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d
 	}
 	visit(root.Get("faults"))
 	text = rewrite.ReplaceScalars(text, edits)
-	topics, placed := root.Get("topics"), false
+	topics := root.Get("topics")
+	placed := false
 	if topics != nil {
 		for _, item := range topics.Items {
 			placed = removeManualAssignment(item) || placed

@@ -14,8 +14,10 @@ import (
 // before the scenario has the mean rate without bursts. For example, a one-day curve with a week's
 // retention is counted at its mean rate, however high its peak.
 func maxRetainedRecords(rate *scenario.RateCurve, duration, window time.Duration) float64 {
-	c, prior := workload.NewCurve(*rate, duration), rate.MeanRate(0, duration)
-	end, most := c.End(), prior*window.Seconds()
+	c := workload.NewCurve(*rate, duration)
+	prior := rate.MeanRate(0, duration)
+	end := c.End()
+	most := prior * window.Seconds()
 	if window >= duration {
 		return max(most, c.Integral(end)+float64(prior*(window-duration).Seconds()))
 	}

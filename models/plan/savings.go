@@ -128,7 +128,8 @@ func (s *savingSearch) try(kind SavingKind, d Demand, p *Plan) {
 	if s.existing != nil { // Its consumers stay as they are.
 		step.Plan.Cost.Consumers = s.cost.Consumers
 	}
-	step.Saving, step.ConsumerSaving = s.cost.Total()-p.Cost.Total(), s.cost.Consumers-step.Plan.Cost.Consumers
+	step.Saving = s.cost.Total() - p.Cost.Total()
+	step.ConsumerSaving = s.cost.Consumers - step.Plan.Cost.Consumers
 	if step.Saving+step.ConsumerSaving <= s.cost.Total()*minSavingFraction {
 		return
 	}
@@ -140,7 +141,9 @@ func (s *savingSearch) try(kind SavingKind, d Demand, p *Plan) {
 		}
 	}
 	if ok {
-		s.steps, s.demand, s.cost = append(s.steps, step), d, step.Plan.Cost
+		s.steps = append(s.steps, step)
+		s.demand = d
+		s.cost = step.Plan.Cost
 	}
 }
 

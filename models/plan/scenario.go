@@ -163,7 +163,8 @@ func (p *Plan) writeCluster(w *writer.Writer, was *scenario.Cluster, d *Demand, 
 }
 
 func (p *Plan) writeHardware(w *writer.Writer) {
-	m, b := p.Machine, p.BrokerCapacity()
+	m := p.Machine
+	b := p.BrokerCapacity()
 	hourlyPrice := m.PricePerHour
 	for _, l := range p.Cost.Lines {
 		if l.Item == CostVolumes {

@@ -3,8 +3,8 @@ package plan
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -31,7 +31,9 @@ func (d *Demand) mirrorCount() float64 {
 // spare throughput as the consumers.
 func (d *Demand) mirrorCores() int {
 	mirror := *d
-	mirror.ConsumerGroupsPerByte, mirror.ConsumerThroughput, mirror.FetchesFromFollowers = 1, mirrorThroughputPerCore, false
+	mirror.ConsumerGroupsPerByte = 1
+	mirror.ConsumerThroughput = mirrorThroughputPerCore
+	mirror.FetchesFromFollowers = false
 	return mirror.ConsumersForPartitions(d.Partitions)
 }
 

@@ -61,11 +61,14 @@ func (d *Demand) setStorageTiers() {
 	var ingress, untiered, local, localOnly, remote, segments float64
 	for t := range spec.Topics {
 		if c := &spec.Topics[t].Config; d.tiersTopic(c) {
-			c.Tiered.Enabled, c.Tiered.LocalRetentionTime = true, d.LocalRetention
+			c.Tiered.Enabled = true
+			c.Tiered.LocalRetentionTime = d.LocalRetention
 		}
 		platform.RaiseTieredRetention(&spec.Topics[t].Config, d.minTieredRetention)
 		one := topicDemand(&spec, t)
-		ingress, local, remote = ingress+float64(one.PeakIngress), local+float64(one.RetainedBytes)*one.ReplicationFactor, remote+float64(one.TieredBytes)
+		ingress += float64(one.PeakIngress)
+		local += float64(one.RetainedBytes) * one.ReplicationFactor
+		remote += float64(one.TieredBytes)
 		if one.TieredBytes == 0 {
 			untiered += float64(one.PeakIngress)
 			localOnly += float64(one.RetainedBytes) * one.ReplicationFactor
@@ -77,7 +80,9 @@ func (d *Demand) setStorageTiers() {
 	}
 	scale := float64(d.PeakIngress) / ingress
 	if remote > 0 { // The demand may have been scaled or compressed.
-		d.RetainedBytes, d.TieredBytes, d.UntieredShare = unit.Bytes(scale*local/d.ReplicationFactor), unit.Bytes(scale*remote), untiered/ingress
+		d.RetainedBytes = unit.Bytes(scale * local / d.ReplicationFactor)
+		d.TieredBytes = unit.Bytes(scale * remote)
+		d.UntieredShare = untiered / ingress
 		d.tieredSegmentBytes = segments / (ingress - untiered)
 		d.untieredDiskShare = localOnly / max(1, local)
 		uploads := tiered.SteadyUploads(&spec, 0)
@@ -99,7 +104,8 @@ func (d *Demand) SetLocalRetention(local time.Duration) {
 		d.setStorageTiers()
 		return
 	}
-	d.TieredBytes, d.RetainedBytes = d.RetainedBytes, unit.Bytes(min(float64(d.RetainedBytes), float64(d.PeakIngress)*local.Seconds()))
+	d.TieredBytes = d.RetainedBytes
+	d.RetainedBytes = unit.Bytes(min(float64(d.RetainedBytes), float64(d.PeakIngress)*local.Seconds()))
 }
 
 // writeObjectStore writes the object_store key of a cluster, unless c is nil or has the default.
@@ -112,7 +118,8 @@ func writeObjectStore(w *writer.Writer, c *scenario.Cluster) {
 
 // withTiering enables tiered storage in a topic's config, and returns its settings with the same change.
 func withTiering(settings []scenario.Setting, c *scenario.TopicConfig, local time.Duration) []scenario.Setting {
-	c.Tiered.Enabled, c.Tiered.LocalRetentionTime = true, local
+	c.Tiered.Enabled = true
+	c.Tiered.LocalRetentionTime = local
 	others := slices.DeleteFunc(slices.Clone(settings), func(s scenario.Setting) bool { return s.Name == kafkaconfig.TieredTopicSetting })
 	return platform.WithMillis(append(others, scenario.Setting{Name: kafkaconfig.TieredTopicSetting, Value: "true"}), "local.retention.ms", local)
 }

@@ -99,7 +99,9 @@ func trafficTerm(spec *scenario.Spec, topic int, d *Demand, formula string, traf
 // deleted (UnifiedLog.deleteOldSegments).
 func diskUsageTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 	t := &spec.Topics[topic]
-	brokers, partitions, segment := float64(len(spec.Clusters[t.Cluster].Brokers)), float64(t.Partitions), float64(t.Config.SegmentBytes)
+	brokers := float64(len(spec.Clusters[t.Cluster].Brokers))
+	partitions := float64(t.Partitions)
+	segment := float64(t.Config.SegmentBytes)
 	term := guarantee.Term{
 		Name: "topic traffic", Of: t.Name, Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
 		Inputs: []guarantee.Input{
@@ -113,7 +115,8 @@ func diskUsageTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 		Result: d.ReplicationFactor * (float64(d.RetainedBytes+d.PendingDeleteBytes) + partitions*segment) / brokers,
 	}
 	if hasUnlimitedRetention(t) && !spec.IsCleaned(topic) {
-		term.Result, term.None = 0, "topic "+t.Name+" has unlimited retention"
+		term.Result = 0
+		term.None = "topic " + t.Name + " has unlimited retention"
 	}
 	return term
 }

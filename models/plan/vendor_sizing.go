@@ -35,9 +35,11 @@ type MSKSizingInput struct {
 //
 // Source: aws/agent-toolkit-for-aws 4833eef, msk_sizing.py (2026).
 func (l *MSKLimits) BrokerCountByMSKScript(d *MSKSizingInput) int {
-	storage, network := 6.5, 5.7
+	storage := 6.5
+	network := 5.7
 	if d.UsesTieredStorage {
-		storage, network = 8, 7.2
+		storage = 8
+		network = 7.2
 	}
 	each := min(float64(l.VolumeThroughput)/storage, float64(l.NetworkThroughput)/(1.5*float64(d.Egress/d.Ingress)+network)) / 2
 	return roundUpToMultipleOfThree(float64(d.Ingress) / each)

@@ -97,7 +97,8 @@ func NewAbout(spec *scenario.Spec) About {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if f.Process != nil {
-			a.Random, a.RandomKinds = append(a.Random, spec.DescribeFault(f)), append(a.RandomKinds, f.Kind)
+			a.Random = append(a.Random, spec.DescribeFault(f))
+			a.RandomKinds = append(a.RandomKinds, f.Kind)
 			continue
 		}
 		a.Faults = append(a.Faults, *NewFault(spec, f))

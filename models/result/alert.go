@@ -73,13 +73,17 @@ func (a *Alert) Title() string { return a.InstanceTitle(a.Stream) }
 // fires.
 func MergeAlerts(alerts []Alert) Alert {
 	merged := alerts[0]
-	merged.Times, merged.Due, merged.Instances = slices.Clone(merged.Times), slices.Clone(merged.Due), slices.Clone(merged.Instances)
+	merged.Times = slices.Clone(merged.Times)
+	merged.Due = slices.Clone(merged.Due)
+	merged.Instances = slices.Clone(merged.Instances)
 	for i := 1; i < len(alerts); i++ {
 		a := &alerts[i]
 		KeepEarliestTimes(merged.Times, a.Times)
 		KeepEarliestTimes(merged.Due, a.Due)
 		merged.Instances = append(merged.Instances, a.Instances...)
-		merged.Fired, merged.False, merged.Blind = max(merged.Fired, a.Fired), merged.False+a.False, merged.Blind && a.Blind
+		merged.Fired = max(merged.Fired, a.Fired)
+		merged.False += a.False
+		merged.Blind = merged.Blind && a.Blind
 		merged.Error, merged.FalseTime, merged.Labels = cmp.Or(merged.Error, a.Error), max(merged.FalseTime, a.FalseTime), SharedLabels(merged.Labels, a.Labels)
 		if a.Stream != merged.Stream {
 			merged.Stream = ""
@@ -123,7 +127,8 @@ func MergeAlertsByName(alerts []Alert) []Alert {
 			effective = byName[name]
 		}
 		all[i] = MergeAlerts(effective)
-		all[i].Unknown, all[i].Nearest = slices.Compact(unknown), nearest
+		all[i].Unknown = slices.Compact(unknown)
+		all[i].Nearest = nearest
 	}
 	return all
 }
@@ -172,8 +177,15 @@ func (agg *alertAggregator) addRun(run []Alert) {
 		at, known := agg.indexByKey[alertKey{a.Number, a.Stream}]
 		if !known {
 			first := *a
-			first.Fired, first.False, first.FalseTime, first.Faulted, first.Times, first.Due, first.Instances = 0, 0, 0, 0, nil, nil, nil
-			at, agg.alerts = len(agg.alerts), append(agg.alerts, first)
+			first.Fired = 0
+			first.False = 0
+			first.FalseTime = 0
+			first.Faulted = 0
+			first.Times = nil
+			first.Due = nil
+			first.Instances = nil
+			at = len(agg.alerts)
+			agg.alerts = append(agg.alerts, first)
 			agg.indexByKey[alertKey{a.Number, a.Stream}] = at
 		}
 		agg.alerts[at].mergeRun(a, agg.runCount)
@@ -187,14 +199,21 @@ func (a *Alert) mergeRun(run *Alert, previousRuns int) {
 	switch {
 	case run.Fired == 0:
 	case a.Fired == 0:
-		a.Labels, a.Annotations = run.Labels, run.Annotations
+		a.Labels = run.Labels
+		a.Annotations = run.Annotations
 	default:
 		a.Labels = SharedLabels(a.Labels, run.Labels)
 	}
-	a.Fired, a.False, a.FalseTime, a.Faulted = a.Fired+run.Fired, a.False+run.False, a.FalseTime+run.FalseTime, a.Faulted+run.Faulted
-	a.Times, a.Due = append(padWithNaN(a.Times, previousRuns), run.Times...), append(padWithNaN(a.Due, previousRuns), run.Due...)
+	a.Fired += run.Fired
+	a.False += run.False
+	a.FalseTime += run.FalseTime
+	a.Faulted += run.Faulted
+	a.Times = append(padWithNaN(a.Times, previousRuns), run.Times...)
+	a.Due = append(padWithNaN(a.Due, previousRuns), run.Due...)
 	a.Unknown = slices.DeleteFunc(slices.Clone(a.Unknown), func(text string) bool { return !slices.Contains(run.Unknown, text) })
-	a.Blind, a.Error, a.Instances = a.Blind && run.Blind, cmp.Or(a.Error, run.Error), mergeAlertInstances(a.Instances, run.Instances)
+	a.Blind = a.Blind && run.Blind
+	a.Error = cmp.Or(a.Error, run.Error)
+	a.Instances = mergeAlertInstances(a.Instances, run.Instances)
 }
 
 // padWithNaN appends NaN to times until it has one value for each of the given number of runs.
@@ -219,8 +238,13 @@ func (agg *alertAggregator) aggregatedAlerts() []Alert {
 			continue
 		}
 		rule := &agg.alerts[agg.indexByKey[alertKey{a.Number, ""}]]
-		a.Runs, a.Faulted, a.Unknown, a.Blind, a.Error = agg.runCount, rule.Faulted, rule.Unknown, rule.Blind, rule.Error
-		a.Times, a.Due = padWithNaN(slices.Clone(a.Times), agg.runCount), padWithNaN(slices.Clone(a.Due), agg.runCount)
+		a.Runs = agg.runCount
+		a.Faulted = rule.Faulted
+		a.Unknown = rule.Unknown
+		a.Blind = rule.Blind
+		a.Error = rule.Error
+		a.Times = padWithNaN(slices.Clone(a.Times), agg.runCount)
+		a.Due = padWithNaN(slices.Clone(a.Due), agg.runCount)
 		a.After = SummarizeAlertDelays(a.Times)
 		all = append(all, a)
 	}

@@ -81,7 +81,8 @@ func (a *Alert) InstanceNames(cause AlertCause) (names []string) {
 	seen := map[string]bool{}
 	for _, x := range instances {
 		if !seen[x.Name] {
-			seen[x.Name], names = true, append(names, x.Name)
+			seen[x.Name] = true
+			names = append(names, x.Name)
 		}
 	}
 	return names

@@ -31,7 +31,8 @@ const (
 
 // String describes the approximation, as in "lag.records may be too high. A producer has no keys…".
 func (a *Approximation) String() string {
-	subject, bias := strings.Join(a.Metrics, ", "), string(a.Bias)
+	subject := strings.Join(a.Metrics, ", ")
+	bias := string(a.Bias)
 	if len(a.Statistics) > 0 {
 		subject += " (" + strings.Join(a.Statistics, ", ") + ")"
 	}

@@ -17,7 +17,8 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 	for g, history := range histories {
 		config := spec.Groups[g].Autoscaler
 		for _, e := range history {
-			metric, perMember := "", false
+			metric := ""
+			perMember := false
 			if config != nil {
 				metric = config.Metrics()[e.MetricIndex]
 				perMember = config.IsPerMemberMetric(metric)
@@ -43,7 +44,8 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 func KEDAStuckWarnings(decisions []Decision, end time.Duration) (warnings []diag.Warning) {
 	var warnedGroups []string
 	for i := range decisions {
-		d, until := &decisions[i], end
+		d := &decisions[i]
+		until := end
 		if d.Held != autoscale.NearPartitionCount || slices.Contains(warnedGroups, d.Group) {
 			continue
 		}

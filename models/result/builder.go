@@ -175,7 +175,11 @@ func (b *Builder) initAccumulators(r Replication) error {
 		seenSeries[name] = true
 		series[i].name = name
 	}
-	b.metricAccumulators, b.seriesAccumulators, b.scalingDecisions, b.operatorLog, b.reassignment = columns, series, r.Decisions, r.Operator, r.Reassignment
+	b.metricAccumulators = columns
+	b.seriesAccumulators = series
+	b.scalingDecisions = r.Decisions
+	b.operatorLog = r.Operator
+	b.reassignment = r.Reassignment
 	b.durabilityScopes = findDurabilityScopes(columns, index)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
@@ -276,9 +280,11 @@ func (c *metricAccumulator) add(o *Observation) {
 	case Count, Gauge:
 		c.valueByRun = append(c.valueByRun, valueOrNaN(o))
 	case Ratio:
-		numerator, denominator := o.Numerator, o.Denominator
+		numerator := o.Numerator
+		denominator := o.Denominator
 		if !o.Observed {
-			numerator, denominator = 0, 0
+			numerator = 0
+			denominator = 0
 		}
 		c.addRatio(numerator, denominator)
 	case Distribution:
@@ -308,13 +314,21 @@ func valueOrNaN(o *Observation) float64 {
 // add appends the statistics of one more run, given as a quantile sketch. A nil or empty sketch
 // means that the run observed nothing.
 func (d *distributionStats) add(s *stats.Sketch) {
-	p50, p99, low, high, mean := math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN()
+	p50 := math.NaN()
+	p99 := math.NaN()
+	low := math.NaN()
+	high := math.NaN()
+	mean := math.NaN()
 	if s.Count() > 0 {
 		quantiles := s.Quantiles([]float64{0.5, 0.99})
-		p50, p99 = quantiles[0]/d.sketchUnitsPerMetricUnit, quantiles[1]/d.sketchUnitsPerMetricUnit
-		low, high, mean = float64(s.Min())/d.sketchUnitsPerMetricUnit, float64(s.Max())/d.sketchUnitsPerMetricUnit, s.Mean()/d.sketchUnitsPerMetricUnit
+		p50 = quantiles[0] / d.sketchUnitsPerMetricUnit
+		p99 = quantiles[1] / d.sketchUnitsPerMetricUnit
+		low = float64(s.Min()) / d.sketchUnitsPerMetricUnit
+		high = float64(s.Max()) / d.sketchUnitsPerMetricUnit
+		mean = s.Mean() / d.sketchUnitsPerMetricUnit
 	}
-	d.p50, d.p99 = append(d.p50, p50), append(d.p99, p99)
+	d.p50 = append(d.p50, p50)
+	d.p99 = append(d.p99, p99)
 	d.min, d.max = append(d.min, low), append(d.max, high)
 	d.mean = append(d.mean, mean)
 	d.weightedSums = append(d.weightedSums, s.Sum()/d.sketchUnitsPerMetricUnit)
@@ -354,12 +368,14 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 			s.About.Doubts = append(slices.Clip(s.About.Doubts), w.Text)
 		}
 	}
-	s.Metrics, s.Overloads = b.buildMetrics(forEach), slices.Clone(b.overloads)
+	s.Metrics = b.buildMetrics(forEach)
+	s.Overloads = slices.Clone(b.overloads)
 	s.Warnings = append(s.Warnings, s.tombstoneWarnings()...)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
 	s.Paths = b.paths.means(b.header.Paths)
 	s.SetOmissions(slices.Clone(b.omissions))
-	s.MeasuredWaits, s.waitIndex = slices.Clone(b.waits), b.waitIndex.clone()
+	s.MeasuredWaits = slices.Clone(b.waits)
+	s.waitIndex = b.waitIndex.clone()
 	s.runsWithoutCauses = slices.Clone(b.runsWithoutCauses)
 	s.ChoicesByRun = maps.Clone(b.choicesByRun)
 	s.waysByMetric = b.ways.means(b.runCount)

@@ -210,7 +210,9 @@ func TestBuiltResultIsUnaffectedByLaterRuns(t *testing.T) {
 	}
 	add(0, 601) // Add enough runs that the Builder merges its sketches and leaves the last one partly filled.
 	s := b.Build()
-	text, quantile, minimum := mustWriteJSON(t, s), s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9), s.EstimateMin(mustMetric(t, s, "produce.latency"))
+	text := mustWriteJSON(t, s)
+	quantile := s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9)
+	minimum := s.EstimateMin(mustMetric(t, s, "produce.latency"))
 	add(601, 1400)
 	if mustWriteJSON(t, s) != text {
 		t.Error("the JSON changed")

@@ -39,9 +39,11 @@ func (c Clock) Format(at time.Duration) string {
 	if c.RunLength > day {
 		return format.TimeOnDay(c.StartTimeOfDay + at)
 	}
-	layout, precision := "15:04", time.Minute
+	layout := "15:04"
+	precision := time.Minute
 	if c.RunLength < time.Hour {
-		layout, precision = "15:04:05", time.Second
+		layout = "15:04:05"
+		precision = time.Second
 	}
 	return time.Time{}.Add((c.StartTimeOfDay + at).Round(precision)).Format(layout)
 }

@@ -7,6 +7,7 @@ import "github.com/kafkasim/kafkasim/scenarios/diag"
 // The run stays in the results, and only this warning marks it.
 func DisturbedMeasurementWarning(repetition int, reason string) diag.Warning {
 	w := diag.MeasurementDisturbed.Warningf("repetition %d was disturbed: %s", repetition, reason)
-	w.Number, w.Detail = repetition, reason
+	w.Number = repetition
+	w.Detail = reason
 	return w
 }

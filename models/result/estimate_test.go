@@ -161,7 +161,8 @@ func TestBootstrapIntervalCoversTrueQuantile(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, c := range []struct{ q, z float64 }{{0.5, 0}, {0.9, 1.2815516}} {
 		truth := 1e-3 * math.Exp(c.z*math.Sqrt(0.5))
-		covered, width := 0, 0.0
+		covered := 0
+		width := 0.0
 		for seed := range uint64(200) {
 			s, m := newResultWithCorrelatedLatencies(t, seed, 12)
 			e := s.EstimateQuantile(m, c.q)

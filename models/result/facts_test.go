@@ -34,9 +34,12 @@ func TestKindsAndFactsSurviveJSONWithAnyWording(t *testing.T) {
 			set.About.Faults = append(set.About.Faults, f)
 		}
 	}
-	set.About.Random, set.About.RandomKinds = []string{words}, []scenario.FaultKind{scenario.DiskLoss}
-	set.Objectives[0].Words, set.Objectives[0].Basis = words, result.ByProof
-	set.Objectives[1].Words, set.Objectives[1].Basis = "held in 2 of 2 runs", result.ByEstimate
+	set.About.Random = []string{words}
+	set.About.RandomKinds = []scenario.FaultKind{scenario.DiskLoss}
+	set.Objectives[0].Words = words
+	set.Objectives[0].Basis = result.ByProof
+	set.Objectives[1].Words = "held in 2 of 2 runs"
+	set.Objectives[1].Basis = result.ByEstimate
 	set.Operator = []operator.Entry{{
 		At: time.Second, Goal: words, State: words, Step: words,
 		Facts: operator.EntryFacts{Step: operator.Replacement, ReplacedBroker: 2, IsHealthy: true},

@@ -53,7 +53,8 @@ func NewFault(spec *scenario.Spec, f *scenario.Fault) *Fault {
 	switch side := f.Between[0]; {
 	case f.Process != nil && f.Process.Law == scenario.TraceFileFaults:
 	case f.Process != nil:
-		out.TargetForm, out.IsTargetPlural = AllBrokers, true
+		out.TargetForm = AllBrokers
+		out.IsTargetPlural = true
 	case len(side) > 0:
 		out.TargetForm = formOf(&side[0])
 		out.IsTargetPlural = len(side) > 1 || out.TargetForm == GroupMembers ||

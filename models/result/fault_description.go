@@ -26,7 +26,8 @@ func (f *Fault) DescribeInPresent() string {
 }
 
 func (f *Fault) describe(t tense) string {
-	subject, verb := f.subject(), t.is
+	subject := f.subject()
+	verb := t.is
 	if f.TargetForm == GroupMembers || f.TargetForm == AllBrokers || f.TargetForm == AllClients {
 		verb = t.are
 	}
@@ -102,9 +103,11 @@ func (f *Fault) describeNetworkDegradation(t tense) string {
 	if f.Peers != "" && f.TargetForm != RandomBroker && f.TargetForm != AllBrokers {
 		traffic = "between " + f.subject() + " and " + f.Peers
 	}
-	delay, share := "", ""
+	delay := ""
+	share := ""
 	if f.Severity != "" {
-		delay, share = " by "+f.Severity, f.Severity+" of the "
+		delay = " by " + f.Severity
+		share = f.Severity + " of the "
 	}
 	if f.Kind == scenario.NetworkDelay {
 		return "messages " + traffic + t.are + "delayed" + delay

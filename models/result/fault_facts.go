@@ -43,9 +43,13 @@ func (f *Fault) SetFacts(facts *FaultFacts) {
 		f.parseWords()
 		return
 	}
-	f.Kind, f.Target, f.Peers, f.Severity = faultKindByName(facts.Kind), facts.Target, facts.Peers, facts.Severity
+	f.Kind = faultKindByName(facts.Kind)
+	f.Target = facts.Target
+	f.Peers = facts.Peers
+	f.Severity = facts.Severity
 	f.TargetForm = TargetForm(max(0, slices.Index(targetFormNames(), facts.TargetForm)))
-	f.IsTargetPlural, f.SetsUncleanElection = facts.IsTargetPlural, facts.SetsUncleanElection
+	f.IsTargetPlural = facts.IsTargetPlural
+	f.SetsUncleanElection = facts.SetsUncleanElection
 }
 
 // faultKindByName returns the kind with the given name in scenario files, or 0 if there is none.

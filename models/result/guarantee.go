@@ -89,7 +89,8 @@ func (s *Set) ProducerAckModes() (withAcks, withoutAcks bool) {
 	for _, g := range s.Guarantees {
 		if g.Kind == "copies" {
 			isAcksZero := g.CitesAcks(kafkaconfig.AcksNone)
-			withAcks, withoutAcks = withAcks || !isAcksZero, withoutAcks || isAcksZero
+			withAcks = withAcks || !isAcksZero
+			withoutAcks = withoutAcks || isAcksZero
 		}
 	}
 	return withAcks, withoutAcks

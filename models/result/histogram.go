@@ -49,7 +49,8 @@ func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 	logarithmic := high > minRangeRatioForLogBins*low
 	switch {
 	case zeroWeight > 0 && logarithmic:
-		h.Edges, h.Shares = append(h.Edges, 0), append(h.Shares, zeroWeight/total)
+		h.Edges = append(h.Edges, 0)
+		h.Shares = append(h.Shares, zeroWeight/total)
 	case zeroWeight > 0:
 		low = 0
 	}

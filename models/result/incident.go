@@ -38,17 +38,20 @@ func DescribeIncidents(incidents []Incident) []string {
 	})
 	var descriptions []string
 	for len(incidents) > 0 {
-		merged, n := incidents[0], 0
+		merged := incidents[0]
+		n := 0
 		merged.Draws = nil
 		seen := map[string]bool{}
 		for ; n < len(incidents) && incidents[n].What == merged.What && incidents[n].Rate == merged.Rate && incidents[n].Words == merged.Words; n++ {
 			for _, d := range incidents[n].Draws {
 				if id := fmt.Sprint(incidents[n].Key, " ", d.Number); !seen[id] {
-					seen[id], merged.Draws = true, append(merged.Draws, d)
+					seen[id] = true
+					merged.Draws = append(merged.Draws, d)
 				}
 			}
 		}
-		descriptions, incidents = append(descriptions, merged.describe()), incidents[n:]
+		descriptions = append(descriptions, merged.describe())
+		incidents = incidents[n:]
 	}
 	return descriptions
 }

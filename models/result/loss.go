@@ -99,7 +99,8 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 	if s.lossBoundMetricIndex >= 0 {
 		l.maxPossibleLostRecords = columns[s.lossBoundMetricIndex].valueByRun
 	}
-	names, e := s.derivedMetricNames(), l.estimateLostFraction(&sz.studentTIntervals)
+	names := s.derivedMetricNames()
+	e := l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)
 	if !s.ackedOnly {
 		return derived, UnknownInterval()
@@ -172,20 +173,24 @@ func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metr
 	kept := Metric{Name: names[0], Unit: "ratio", Kind: Ratio, Mean: 1 - e.meanLostFraction, CI95: Interval{1 - e.lostFractionCI.High, 1 - e.lostFractionCI.Low}}
 	nines := Metric{Name: names[1], Unit: "nines", Kind: Gauge, Mean: ninesOf(e.meanLostFraction), CI95: Interval{ninesOf(e.lostFractionCI.High), ninesOf(e.lostFractionCI.Low)}}
 	if e.noRunLostRecords {
-		nines.Mean, nines.Bound = nines.CI95.Low, true
+		nines.Mean = nines.CI95.Low
+		nines.Bound = true
 	}
-	keptValues, ninesValues := make([]float64, len(l.lostRecords)), make([]float64, len(l.lostRecords))
+	keptValues := make([]float64, len(l.lostRecords))
+	ninesValues := make([]float64, len(l.lostRecords))
 	ranked := make([]float64, len(l.lostRecords))
 	for i := range l.lostRecords {
 		lostFraction := l.lostRecords[i] / l.totalRecords[i] // The division yields NaN (0/0) if the run had no records.
-		keptValues[i], ninesValues[i] = 1-lostFraction, ninesOf(lostFraction)
+		keptValues[i] = 1 - lostFraction
+		ninesValues[i] = ninesOf(lostFraction)
 		ranked[i] = ninesValues[i]
 		if lostFraction == 0 {
 			ranked[i] = math.Inf(1) // For the quantiles, rank a run without loss above any finite number of nines.
 		}
 	}
 	k := sz.summarize(keptValues)
-	kept.Samples, kept.Quantiles = k.perRunValues, k.quantiles
+	kept.Samples = k.perRunValues
+	kept.Quantiles = k.quantiles
 	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).perRunValues, sz.summarize(ranked).quantiles
 	return []Metric{kept, nines}
 }

@@ -34,7 +34,10 @@ func (c *metricAccumulator) summarize(sz *metricSummarizer) Metric {
 	switch c.kind {
 	case Count, Gauge:
 		f := sz.summarize(c.valueByRun)
-		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.perRunValues, f.quantiles, f.mean, f.ci95
+		m.Samples = f.perRunValues
+		m.Quantiles = f.quantiles
+		m.Mean = f.mean
+		m.CI95 = f.ci95
 	case Ratio:
 		m.Samples = []PerRunValues{{"value", clipWithoutCopy(c.valueByRun)}}
 		m.Quantiles = quantilesOfRunValues(c.valueByRun)
@@ -149,7 +152,8 @@ func ratioOfTotals(numerators, denominators []float64, student *stats.IntervalCa
 	var y, x []float64
 	for i, d := range denominators {
 		if d > 0 {
-			y, x = append(y, numerators[i]), append(x, d)
+			y = append(y, numerators[i])
+			x = append(x, d)
 		}
 	}
 	if len(x) == 0 {

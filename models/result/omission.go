@@ -81,7 +81,8 @@ func (s *Set) SetOmissions(omissions []Omission) {
 	s.Omissions = nil
 	for _, o := range omissions {
 		if o.AppliesOnlyToZero {
-			o.Metrics, o.AppliesOnlyToZero = s.zerosCoveredBy(&o), false
+			o.Metrics = s.zerosCoveredBy(&o)
+			o.AppliesOnlyToZero = false
 		}
 		if len(o.Metrics) > 0 {
 			s.Omissions = append(s.Omissions, o)
@@ -99,7 +100,8 @@ func (s *Set) SetOmissions(omissions []Omission) {
 		}
 		m.setConstant(math.NaN(), s.Replications)
 		if k := slices.IndexFunc(s.Ledger, func(e RecordCountSummary) bool { return e.Name == m.Name }); k >= 0 {
-			s.Ledger[k].Mean, s.Ledger[k].Total = math.NaN(), math.NaN()
+			s.Ledger[k].Mean = math.NaN()
+			s.Ledger[k].Total = math.NaN()
 		}
 	}
 }
@@ -142,7 +144,10 @@ func (s *Set) isOmittedTotal(m *Metric) bool {
 // setConstant gives a count or gauge the same value in all runs.
 func (m *Metric) setConstant(value float64, runs int) {
 	f := new(metricSummarizer).summarize(slices.Repeat([]float64{value}, runs))
-	m.Samples, m.Quantiles, m.Mean, m.CI95 = f.perRunValues, f.quantiles, f.mean, f.ci95
+	m.Samples = f.perRunValues
+	m.Quantiles = f.quantiles
+	m.Mean = f.mean
+	m.CI95 = f.ci95
 }
 
 // AppendOmissions appends the omissions that are not in the list yet, and widens those that are listed for

@@ -76,7 +76,8 @@ func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 
 // StalledTopics returns the topics whose longest stall is at least half of the longest overall.
 func (s *Set) StalledTopics() (topics []string) {
-	all, longest := s.LabelledMetrics(metricname.ProduceStall), s.MaxOrZero(metricname.ProduceStall)
+	all := s.LabelledMetrics(metricname.ProduceStall)
+	longest := s.MaxOrZero(metricname.ProduceStall)
 	for i := range all {
 		if topic, found := LabelValue(all[i].Name, "topic"); found && s.MaxOrZero(all[i].Name) >= longest/2 {
 			topics = append(topics, topic)

@@ -79,14 +79,17 @@ func (c *pathCollector) means(paths []Path) []Path {
 // assumptions that its settings do not reveal, such as that no group falls behind retention.
 func (p *Path) admitCountedRisks() {
 	const reason = "it happened in these runs, which exceed the assumptions"
-	p.CanLose, p.CanDuplicate = p.CanLose || p.Lost > 0, p.CanDuplicate || p.Duplicated > 0
+	p.CanLose = p.CanLose || p.Lost > 0
+	p.CanDuplicate = p.CanDuplicate || p.Duplicated > 0
 	for i := range p.Steps {
 		s := &p.Steps[i]
 		if s.Lost > 0 && !s.CanLose {
-			s.CanLose, s.LossReason = true, reason
+			s.CanLose = true
+			s.LossReason = reason
 		}
 		if s.Duplicated > 0 && !s.CanDuplicate {
-			s.CanDuplicate, s.DuplicateReason = true, reason
+			s.CanDuplicate = true
+			s.DuplicateReason = reason
 		}
 	}
 }

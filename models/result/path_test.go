@@ -82,7 +82,8 @@ func TestOmissionsWithholdOnlyTheZerosOfTheirSteps(t *testing.T) {
 func TestACountedLossOverridesTheSettings(t *testing.T) {
 	t.Parallel()
 	runs := runsWithPath()
-	runs[0].Paths[0].Steps[1].Lost, runs[0].Paths[0].Steps[3].Duplicated = 1, 1
+	runs[0].Paths[0].Steps[1].Lost = 1
+	runs[0].Paths[0].Steps[3].Duplicated = 1
 	if p := buildWithPath(t, runs).Paths[0]; !p.Steps[1].CanLose || !p.Steps[3].CanDuplicate || p.Steps[3].CanLose {
 		t.Errorf("got %+v", p)
 	}

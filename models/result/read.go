@@ -226,7 +226,8 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 			errs.addf("guarantees: number %d has no kind or no subject, or its level is below 0", i+1)
 		}
 	}
-	s.Cause, s.Replay = f.decodeCause(s, errs), f.Replay
+	s.Cause = f.decodeCause(s, errs)
+	s.Replay = f.Replay
 	s.Years, s.Exact = f.decodeYearlyResult(errs), f.decodeExactWindows(errs)
 	if err := validatePaths(s.Paths); err != nil {
 		*errs = append(*errs, err)

@@ -36,7 +36,8 @@ type Replication struct {
 
 // AddWarnings appends warnings to the run.
 func (r *Replication) AddWarnings(warnings ...diag.Warning) {
-	r.Warnings, r.TypedWarnings = append(r.Warnings, diag.Texts(warnings)...), append(r.TypedWarnings, warnings...)
+	r.Warnings = append(r.Warnings, diag.Texts(warnings)...)
+	r.TypedWarnings = append(r.TypedWarnings, warnings...)
 }
 
 // An Observation is the value of one metric in one run. The metric's kind in the catalogue

@@ -25,7 +25,8 @@ func (c *seriesAccumulator) add(values []float64) {
 			continue
 		}
 		if c.runCountBySampleTime[i] == 0 {
-			c.minimum[i], c.maximum[i] = v, v
+			c.minimum[i] = v
+			c.maximum[i] = v
 		}
 		c.runCountBySampleTime[i]++
 		c.sum[i] += v
@@ -42,7 +43,9 @@ func (c *seriesAccumulator) summary() SeriesSummary {
 	}
 	for i, n := range c.runCountBySampleTime {
 		if n == 0 {
-			s.Mean[i], s.Min[i], s.Max[i] = math.NaN(), math.NaN(), math.NaN()
+			s.Mean[i] = math.NaN()
+			s.Min[i] = math.NaN()
+			s.Max[i] = math.NaN()
 			continue
 		}
 		s.Mean[i] /= n

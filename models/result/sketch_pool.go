@@ -27,7 +27,8 @@ func (gs *groupedSketches) add(s *stats.Sketch) {
 		return
 	}
 	if gs.runsPerSketch == 0 {
-		gs.runsPerSketch, gs.runsInLastSketch = 1, 1
+		gs.runsPerSketch = 1
+		gs.runsInLastSketch = 1
 	}
 	if gs.runsInLastSketch < gs.runsPerSketch && len(gs.sketches) > 0 {
 		last := gs.sketches[len(gs.sketches)-1]

@@ -28,7 +28,8 @@ func ExplainSlowWrites(
 	peaks := slowPeaksByLabel(observations)
 	for i := 0; i < len(spec.Producers) && len(peaks) > 0 && !isRequested[metricname.ProduceLatency]; i++ {
 		label := metricname.OfProducer(spec.Producers[i].Name)
-		metric, figure := metricname.ProduceLatency+label, peaks[label].Seconds()
+		metric := metricname.ProduceLatency + label
+		figure := peaks[label].Seconds()
 		if figure == 0 || isRequested[metric] {
 			continue
 		}
@@ -41,7 +42,8 @@ func ExplainSlowWrites(
 
 // slowPeaksByLabel returns the peak produce latencies that are long, or whose records were also dropped or expired.
 func slowPeaksByLabel(observations []Observation) map[string]time.Duration {
-	hasLoss, peaks := map[string]bool{}, map[string]time.Duration{}
+	hasLoss := map[string]bool{}
+	peaks := map[string]time.Duration{}
 	for i := range observations {
 		if o := &observations[i]; o.Value > 0 {
 			base, _, _ := strings.Cut(o.Name, "{")

@@ -43,7 +43,9 @@ func parseStoredWarning(text string) diag.Warning {
 	}
 	w.Number = 0
 	if resource, onset, found := cutStoredOverload(text); found {
-		w.Kind, w.Subject, w.Detail = diag.BrokersOverloaded, resource, onset
+		w.Kind = diag.BrokersOverloaded
+		w.Subject = resource
+		w.Detail = onset
 	}
 	for _, form := range []struct {
 		phrase string
@@ -102,7 +104,8 @@ func (f *Fault) parseWords() {
 	kind, target, _ := strings.Cut(f.Words, ": ")
 	f.Kind = faultKindByName(strings.ReplaceAll(kind, " ", "_"))
 	target, severity, _ := strings.Cut(target, " (")
-	f.Target, f.Severity = target, strings.TrimSuffix(severity, ")")
+	f.Target = target
+	f.Severity = strings.TrimSuffix(severity, ")")
 	if f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss {
 		f.Target, f.Peers, _ = strings.Cut(target, " from ")
 	}
@@ -129,7 +132,8 @@ func (s *Set) storedCauseFacts(stored *CauseFacts, why string, steps []TimelineE
 		}
 	}
 	if cause, topic, found := strings.Cut(why, " (topic "); found {
-		facts.Topic, facts.WhyWithoutTopic = strings.TrimSuffix(topic, ")"), cause
+		facts.Topic = strings.TrimSuffix(topic, ")")
+		facts.WhyWithoutTopic = cause
 	}
 	if fault, _ := s.About.OnlyFault(); fault != nil {
 		clause := fault.Describe()

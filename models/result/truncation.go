@@ -24,7 +24,8 @@ func (s *Set) DescribeTruncatedRecords() string {
 	if alreadyRead < 1000 {
 		count = format.Significant(alreadyRead, 3)
 	}
-	text, event := count+" acknowledged records", "truncated from the log"
+	text := count + " acknowledged records"
+	event := "truncated from the log"
 	if s.HasDestroyedPrimary() {
 		event = "destroyed with the primary cluster"
 	}

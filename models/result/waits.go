@@ -31,11 +31,14 @@ func (x *waitIndex) merge(list []wait.Wait, run int, waits []wait.Wait, decision
 		key := waitKey{waits[i].Metric, waits[i].Statistic}
 		at, found := x.indexOf[key]
 		if !found {
-			at, list, x.decisions = len(list), append(list, wait.Wait{}), append(x.decisions, nil)
+			at = len(list)
+			list = append(list, wait.Wait{})
+			x.decisions = append(x.decisions, nil)
 			x.indexOf[key] = at
 		}
 		if !found || waits[i].Seconds > list[at].Seconds {
-			list[at], x.decisions[at] = waits[i], decisions
+			list[at] = waits[i]
+			x.decisions[at] = decisions
 			list[at].Run = run
 		}
 	}

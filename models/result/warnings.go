@@ -54,9 +54,11 @@ type warningFactsJSON struct {
 }
 
 func (f *resultJSON) encodeWarnings(warnings []diag.Warning) {
-	f.Warnings, f.WarningKinds = []string{}, []diag.Kind{}
+	f.Warnings = []string{}
+	f.WarningKinds = []diag.Kind{}
 	for _, w := range warnings {
-		f.Warnings, f.WarningKinds = append(f.Warnings, w.Text), append(f.WarningKinds, w.Kind)
+		f.Warnings = append(f.Warnings, w.Text)
+		f.WarningKinds = append(f.WarningKinds, w.Kind)
 		f.WarningFacts = append(f.WarningFacts, warningFactsJSON{w.Subject, w.Number, w.Detail, w.RunCountSuffix})
 	}
 }

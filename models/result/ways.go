@@ -43,7 +43,8 @@ func (c *wayCollector) add(run int, all []way.Breakdown) {
 		for _, x := range b.Counts {
 			i := slices.IndexFunc(totals, func(s WaySummary) bool { return s.Way == x.Way && s.Where == x.Where })
 			if i < 0 {
-				i, totals = len(totals), append(totals, WaySummary{Way: x.Way, Where: x.Where, Run: run, At: x.First.Seconds()})
+				i = len(totals)
+				totals = append(totals, WaySummary{Way: x.Way, Where: x.Where, Run: run, At: x.First.Seconds()})
 			}
 			totals[i].Records += x.Records
 		}

@@ -46,7 +46,8 @@ func (s *Set) toJSON() *resultJSON {
 	for i := range s.Decisions {
 		f.ScalingDecisions = append(f.ScalingDecisions, s.Decisions[i].toJSON())
 	}
-	f.OperatorLog, f.Reassignment = encodeOperatorLog(s.Operator), s.Reassignment
+	f.OperatorLog = encodeOperatorLog(s.Operator)
+	f.Reassignment = s.Reassignment
 	f.encodeWarnings(s.Warnings)
 	if s.wasStoredWithoutKinds {
 		f.removeKindsAndFacts()
@@ -57,7 +58,8 @@ func (s *Set) toJSON() *resultJSON {
 // removeKindsAndFacts removes the keys that accompany sentences, so that a result that was stored
 // without them is written back unchanged.
 func (f *resultJSON) removeKindsAndFacts() {
-	f.WarningKinds, f.WarningFacts = nil, nil
+	f.WarningKinds = nil
+	f.WarningFacts = nil
 	for i := range f.Objectives {
 		f.Objectives[i].Basis = ""
 	}
@@ -116,7 +118,8 @@ func (a *About) toJSON() *scenarioInfoJSON {
 }
 
 func (o *ObjectiveResult) toJSON() objectiveJSON {
-	limit, withheld := Figure(o.Limit), ""
+	limit := Figure(o.Limit)
+	withheld := ""
 	if o.Withheld != NoData {
 		withheld = o.Withheld.String()
 	}

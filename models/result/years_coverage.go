@@ -51,7 +51,8 @@ func describeFailureScopes(scopes []FailureScope) string {
 		first := scopes[0]
 		var failures []Failure
 		for len(scopes) > 0 && scopes[0].Failure.noun() == first.Failure.noun() && slices.Equal(scopes[0].Clusters, first.Clusters) {
-			failures, scopes = append(failures, scopes[0].Failure), scopes[1:]
+			failures = append(failures, scopes[0].Failure)
+			scopes = scopes[1:]
 		}
 		phrases = append(phrases, describeFailures(failures, first.Clusters))
 	}

@@ -62,7 +62,8 @@ func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *serviceInstance) in
 	if inst.queueHead == noCall {
 		return 0
 	}
-	wait, kept := now.Sub(r.calls[inst.queueHead].sentAt), make(map[callMergeKey]callID)
+	wait := now.Sub(r.calls[inst.queueHead].sentAt)
+	kept := make(map[callMergeKey]callID)
 	link := &inst.queueHead
 	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
@@ -75,7 +76,8 @@ func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *serviceInstance) in
 			}
 			kept[key] = id
 		}
-		inst.queueTail, link = id, &c.next
+		inst.queueTail = id
+		link = &c.next
 	}
 	return len(kept)
 }
@@ -103,9 +105,11 @@ func (r *Run) mergeKeyOfQueuedCall(now sim.Time, c *call, wait time.Duration) (k
 		if !parent.isExternalRequest() {
 			return key, false
 		}
-		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.callParticipants[parent.executingParticipant].timeout)
+		key.failedAttempts = parent.failedAttempts
+		wait = min(wait, r.callParticipants[parent.executingParticipant].timeout)
 	}
-	key.sentAt, key.requestStart = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits), roundDownToTimeBucket(c.requestStartedAt, max(wait, now.Sub(c.requestStartedAt)), r.mergePrecisionInBits)
+	key.sentAt = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits)
+	key.requestStart = roundDownToTimeBucket(c.requestStartedAt, max(wait, now.Sub(c.requestStartedAt)), r.mergePrecisionInBits)
 	return key, true
 }
 
@@ -132,10 +136,15 @@ func (r *Run) freeCallAndParent(id callID) {
 // returns the new entry.
 func (r *Run) splitMergedCall(id callID, weight int64) callID {
 	part := r.newCall()
-	c, p := &r.calls[id], &r.calls[part]
-	generation, listed := p.generation, p.isInThreadHolderList
+	c := &r.calls[id]
+	p := &r.calls[part]
+	generation := p.generation
+	listed := p.isInThreadHolderList
 	*p = *c
-	p.generation, p.isInThreadHolderList, p.next, p.mergedCallCount = generation, listed, noCall, weight
+	p.generation = generation
+	p.isInThreadHolderList = listed
+	p.next = noCall
+	p.mergedCallCount = weight
 	c.mergedCallCount -= weight
 	return part
 }
@@ -146,7 +155,8 @@ func (r *Run) splitOffSingleCall(now sim.Time, id callID) callID {
 	one := r.splitMergedCall(id, 1)
 	if parent := r.calls[id].parentCall; parent != noCall {
 		request := r.splitMergedCall(parent, 1)
-		r.calls[one].parentCall, r.calls[request].childCall = request, one
+		r.calls[one].parentCall = request
+		r.calls[request].childCall = one
 		r.scheduleSplitCallDeadline(now, one)
 	}
 	return one
@@ -192,7 +202,8 @@ func (r *Run) spreadMergedRetryOverInstances(now sim.Time, id callID) {
 // whose backoff started at nearly the same time. It reports whether the request was merged.
 func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	src, backoff := r.retryBufferOwner(c), r.callParticipants[c.executingParticipant].retryBackoff
+	src := r.retryBufferOwner(c)
+	backoff := r.callParticipants[c.executingParticipant].retryBackoff
 	if src.requestsAwaitingRetry <= int64(r.callMergeThreshold/4) {
 		return false
 	}
@@ -200,7 +211,8 @@ func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 	// in the map is still waiting and can be merged into.
 	current := roundDownToTimeBucket(now, backoff, mergeTimePrecisionBits)
 	if src.backingOffRequestsByKey == nil || current != src.backoffBucketStart {
-		src.backingOffRequestsByKey, src.backoffBucketStart = make(map[callMergeKey]callID), current
+		src.backingOffRequestsByKey = make(map[callMergeKey]callID)
+		src.backoffBucketStart = current
 	}
 	key := callMergeKey{requestSourceIndex: c.requestSourceIndex, failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStartedAt, max(backoff, now.Sub(c.requestStartedAt)), mergeTimePrecisionBits)}
 	into, found := src.backingOffRequestsByKey[key]

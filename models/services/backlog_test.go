@@ -47,7 +47,8 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 					s.runUntil(35 * time.Second)
 					s.run.ClearFault(0, 0, *c.fault)
 				}
-				during, stored = s.runUntil(duration), s.run.StoredCallAndAttemptCount()
+				during = s.runUntil(duration)
+				stored = s.run.StoredCallAndAttemptCount()
 				after = s.runUntil(time.Hour)
 				if !s.run.IsIdle() {
 					t.Error("calls remain after the backlog has drained")

@@ -63,7 +63,9 @@ func (r *Run) freeCall(id callID) {
 	c := &r.calls[id]
 	r.liveCallCount--
 	c.generation++
-	c.inUse, c.isQueuedOrRunning, c.next = false, false, r.freeListHead
+	c.inUse = false
+	c.isQueuedOrRunning = false
+	c.next = r.freeListHead
 	r.freeListHead = id
 }
 
@@ -77,7 +79,8 @@ func (r *Run) runNextStepOfCall(now sim.Time, id callID) {
 	case c.instanceIndex < 0:
 		r.completeRequest(now, id, true)
 	case r.callParticipants[c.executingParticipant].publishesToKafka:
-		c.awaitsPublish, c.publishedAt = true, now
+		c.awaitsPublish = true
+		c.publishedAt = now
 		r.instances[c.instanceIndex].publishing.addThreads(now, 1)
 		at := int(c.instanceIndex - r.callParticipants[c.executingParticipant].firstInstanceIndex)
 		route := Route{Source: -1}
@@ -94,7 +97,8 @@ func (r *Run) runNextStepOfCall(now sim.Time, id callID) {
 // CompletePublish notifies the Run of whether Kafka acknowledged a record that a service published.
 // The call that waits for the record resumes after the events that are already scheduled for now.
 func (r *Run) CompletePublish(now sim.Time, ticket int64, succeeded bool) {
-	id, event := callID(ticket>>callGenerationBits), evPublishAcked
+	id := callID(ticket >> callGenerationBits)
+	event := evPublishAcked
 	if !succeeded {
 		event = evPublishFailed
 	}
@@ -117,13 +121,20 @@ func (r *Run) callDownstream(now sim.Time, parent callID) {
 // sendCall sends a new call to the next instance of the downstream service, in round-robin order.
 func (r *Run) sendCall(now sim.Time, parent callID) {
 	id := r.newCall()
-	parentCall, c := &r.calls[parent], &r.calls[id]
+	parentCall := &r.calls[parent]
+	c := &r.calls[id]
 	p := &r.callParticipants[parentCall.executingParticipant]
 	to := participantID(p.downstreamServiceIndices[parentCall.downstreamCallIndex])
 	s := &r.callParticipants[to]
-	parentCall.childCall, c.parentCall, c.executingParticipant, c.instanceIndex = id, parent, to, s.nextInstance()
+	parentCall.childCall = id
+	c.parentCall = parent
+	c.executingParticipant = to
+	c.instanceIndex = s.nextInstance()
 	c.wait.Service = int32(to)
-	c.requestStartedAt, c.requestSourceIndex, c.sentAt, c.mergedCallCount = parentCall.requestStartedAt, parentCall.requestSourceIndex, now, parentCall.mergedCallCount
+	c.requestStartedAt = parentCall.requestStartedAt
+	c.requestSourceIndex = parentCall.requestSourceIndex
+	c.sentAt = now
+	c.mergedCallCount = parentCall.mergedCallCount
 	if p.timeout < forever {
 		if p.pendingTimeouts.add(pendingAttempt{now.Add(p.timeout), id, c.generation}, r.calls) {
 			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executingParticipant, evTimeoutCheck<<callGenerationBits)
@@ -141,7 +152,8 @@ func (r *Run) sendCall(now sim.Time, parent callID) {
 func (r *Run) onCallArrival(now sim.Time, id callID) {
 	c := &r.calls[id]
 	inst := &r.instances[c.instanceIndex]
-	c.isQueuedOrRunning, c.publishingAtArrival = inst.activeCrashFaultCount == 0, inst.publishing.totalAt(now)
+	c.isQueuedOrRunning = inst.activeCrashFaultCount == 0
+	c.publishingAtArrival = inst.publishing.totalAt(now)
 	for c.mergedCallCount > 1 && c.isQueuedOrRunning && inst.freeThreads > 0 {
 		inst.freeThreads--
 		r.startCallOnThread(now, r.splitOffSingleCall(now, id))
@@ -155,10 +167,12 @@ func (r *Run) onCallArrival(now sim.Time, id callID) {
 		inst.freeThreads--
 		r.startCallOnThread(now, id)
 	case inst.queueHead == noCall:
-		inst.queueHead, inst.queueTail = id, id
+		inst.queueHead = id
+		inst.queueTail = id
 	case r.hasMergedCalls && r.mergeIntoQueueTail(now, inst, id):
 	default:
-		r.calls[inst.queueTail].next, inst.queueTail = id, id
+		r.calls[inst.queueTail].next = id
+		inst.queueTail = id
 	}
 }
 
@@ -168,7 +182,8 @@ func (r *Run) startCallOnThread(now sim.Time, id callID) {
 	c := &r.calls[id]
 	c.threadAcquiredAt = now
 	if !c.isInThreadHolderList {
-		c.isInThreadHolderList, r.callsHoldingThreads = true, append(r.callsHoldingThreads, id)
+		c.isInThreadHolderList = true
+		r.callsHoldingThreads = append(r.callsHoldingThreads, id)
 	}
 	s := &r.callParticipants[c.executingParticipant]
 	work := r.instances[c.instanceIndex].scaledWorkTime(s.serviceTime.draw(&s.random))
@@ -204,7 +219,8 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 		c.wait = r.waitSoFar(now, id)
 		r.instances[c.instanceIndex].publishing.addThreads(now, -1)
 	}
-	c.threadAcquiredAt, c.isQueuedOrRunning = sim.Never, false
+	c.threadAcquiredAt = sim.Never
+	c.isQueuedOrRunning = false
 	if inst := &r.instances[c.instanceIndex]; inst.idleTimeRatio > 0 {
 		r.idleThreadAfter(now, c)
 	} else {
@@ -249,7 +265,9 @@ func (r *Run) recordThreadTime(now sim.Time, c *call) {
 
 // deliverResponse passes a call's response to its parent, if the parent is still waiting.
 func (r *Run) deliverResponse(now sim.Time, id callID) {
-	parent, succeeded, isWrong := r.calls[id].parentCall, r.calls[id].succeeded, r.calls[id].isWrong
+	parent := r.calls[id].parentCall
+	succeeded := r.calls[id].succeeded
+	isWrong := r.calls[id].isWrong
 	if parent == noCall {
 		r.freeCall(id)
 		return
@@ -263,7 +281,8 @@ func (r *Run) deliverResponse(now sim.Time, id callID) {
 		return
 	}
 	c.downstreamCallIndex++
-	c.failedAttempts, c.isWrong = 0, c.isWrong || isWrong
+	c.failedAttempts = 0
+	c.isWrong = c.isWrong || isWrong
 	r.runNextStepOfCall(now, parent)
 }
 
@@ -272,7 +291,8 @@ func (r *Run) deliverResponse(now sim.Time, id callID) {
 func (r *Run) onAttemptFailed(now sim.Time, id callID, how failure) {
 	c := &r.calls[id]
 	p := &r.callParticipants[c.executingParticipant]
-	c.failedAttempts, c.failure = c.failedAttempts+1, how
+	c.failedAttempts++
+	c.failure = how
 	switch {
 	case int(c.failedAttempts) <= p.maxRetries && p.retryBackoff == 0:
 		r.callDownstream(now, id)

@@ -2,7 +2,8 @@ package services
 
 // SetMergeThreshold sets the number of calls in memory above which waiting calls are merged.
 func (r *Run) SetMergeThreshold(calls int) {
-	r.callMergeThreshold, r.callCountForNextMerge = calls, calls
+	r.callMergeThreshold = calls
+	r.callCountForNextMerge = calls
 }
 
 // StoredCallAndAttemptCount returns the largest number of calls that were in memory at once, plus the attempts

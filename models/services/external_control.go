@@ -18,7 +18,9 @@ func (r *Run) StartRequest(now sim.Time, caller int) {
 	r.requestSources[caller].counts.Total++
 	id := r.newCall()
 	c := &r.calls[id]
-	c.executingParticipant, c.requestSourceIndex, c.requestStartedAt = participantID(len(r.opts.Services)+caller), int32(caller), now
+	c.executingParticipant = participantID(len(r.opts.Services) + caller)
+	c.requestSourceIndex = int32(caller)
+	c.requestStartedAt = now
 	r.callDownstream(now, id)
 }
 
@@ -39,7 +41,9 @@ func (r *Run) OldestQueuedRequestStart(instance int) sim.Time {
 // These are calls that their caller has abandoned, and calls of requests without a timeout. No
 // outcome is reported for a removed request.
 func (r *Run) HalveBacklog(instance int) {
-	inst, carry := &r.instances[instance], int64(0) // carry holds the remainder from halving the previous entry's count.
+	// carry holds the remainder from halving the previous entry's count.
+	inst := &r.instances[instance]
+	carry := int64(0)
 	link := &inst.queueHead
 	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
@@ -53,7 +57,8 @@ func (r *Run) HalveBacklog(instance int) {
 			}
 			r.setMergedCount(id, left)
 		}
-		inst.queueTail, link = id, &c.next
+		inst.queueTail = id
+		link = &c.next
 	}
 }
 

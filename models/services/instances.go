@@ -79,7 +79,9 @@ func (r *Run) ClearFault(service, number int, fault InstanceFault) {
 }
 
 func (i *serviceInstance) recomputeFaultEffects() {
-	i.slowdownFactor, i.successRate, i.correctRate = 1, 1, 1
+	i.slowdownFactor = 1
+	i.successRate = 1
+	i.correctRate = 1
 	for _, t := range i.faults {
 		i.slowdownFactor *= t.SlowdownFactor
 		i.successRate *= 1 - t.ErrorRate
@@ -91,7 +93,9 @@ func (i *serviceInstance) recomputeFaultEffects() {
 // connections are closed.
 func (r *Run) crashInstance(now sim.Time, i int32) {
 	inst := &r.instances[i]
-	inst.freeThreads, inst.queueHead, inst.queueTail = inst.threadCount, noCall, noCall
+	inst.freeThreads = inst.threadCount
+	inst.queueHead = noCall
+	inst.queueTail = noCall
 	inst.incarnation++
 	r.scratchCallIDs = r.scratchCallIDs[:0]
 	for id := range r.calls {

@@ -24,7 +24,8 @@ type serviceFixture struct {
 // newServiceFixture returns a fixture in which requests arrive at the first service at the given rate.
 func newServiceFixture(rate float64, duration time.Duration, requests scenario.RequestSource, all ...scenario.Service) *serviceFixture {
 	f := &serviceFixture{}
-	requests.Arrivals, requests.Buffer = scenario.PoissonArrivals, max(requests.Buffer, 1)
+	requests.Arrivals = scenario.PoissonArrivals
+	requests.Buffer = max(requests.Buffer, 1)
 	requests.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
 	f.run = services.New(services.Options{
 		Services: all, RequestSources: []scenario.RequestSource{requests}, RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
@@ -73,7 +74,8 @@ func TestLatencyMatchesQueueingTheory(t *testing.T) {
 	t.Parallel()
 	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: time.Millisecond, P99: 4 * time.Millisecond}
 	v := math.Pow(math.Log(4)/2.3263479, 2) // variance of the logarithm of the service time
-	mean, square := math.Exp(v/2)/1000, math.Exp(2*v)/1e6
+	mean := math.Exp(v/2) / 1000
+	square := math.Exp(2*v) / 1e6
 	for _, c := range []struct {
 		name    string
 		rate    float64

@@ -30,7 +30,8 @@ func NewReduction(s *scenario.Service, factor float64, isSeparate func(number in
 	for n := range s.Instances {
 		r.instanceByNumber[n] = inPool
 		if isSeparate(n) {
-			r.instanceByNumber[n], r.threadsByInstance = r.firstPoolInstance, append(r.threadsByInstance, float64(s.Threads)/factor)
+			r.instanceByNumber[n] = r.firstPoolInstance
+			r.threadsByInstance = append(r.threadsByInstance, float64(s.Threads)/factor)
 			r.firstPoolInstance++
 		}
 	}
@@ -55,16 +56,19 @@ func (r *Run) applyReduction(service int, reduction *Reduction) {
 	for n, threads := range reduction.threadsByInstance {
 		inst := &r.instances[int(p.firstInstanceIndex)+n]
 		inst.threadCount = int32(math.Ceil(threads))
-		inst.freeThreads, inst.idleTimeRatio = inst.threadCount, float64(inst.threadCount)/threads-1
+		inst.freeThreads = inst.threadCount
+		inst.idleTimeRatio = float64(inst.threadCount)/threads - 1
 	}
 }
 
 // nextInstance returns the index in Run.instances of the instance that gets the service's next call,
 // in round-robin order.
 func (p *callParticipant) nextInstance() int32 {
-	n, count := p.nextRoundRobinInstance, p.instanceCount
+	n := p.nextRoundRobinInstance
+	count := p.instanceCount
 	if r := p.reduction; r != nil {
-		n, count = r.instanceByNumber[n], int32(len(r.instanceByNumber))
+		n = r.instanceByNumber[n]
+		count = int32(len(r.instanceByNumber))
 		if n == inPool {
 			n = r.firstPoolInstance + p.nextPoolInstance
 			p.nextPoolInstance = (p.nextPoolInstance + 1) % (p.instanceCount - r.firstPoolInstance)

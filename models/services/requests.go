@@ -47,15 +47,24 @@ func (r *Run) onRequest(now sim.Time, i int) {
 func (r *Run) CallFromConsumer(at sim.Time, group int, consumerID int32, tag int64) {
 	id := r.newCall()
 	c := &r.calls[id]
-	c.executingParticipant, c.requestSourceIndex, c.consumerID, c.consumerCallTag = participantID(len(r.opts.Services)+len(r.requestSources)+group), -1, consumerID, tag
+	c.executingParticipant = participantID(len(r.opts.Services) + len(r.requestSources) + group)
+	c.requestSourceIndex = -1
+	c.consumerID = consumerID
+	c.consumerCallTag = tag
 	r.scheduleCallEvent(at, evRetry, id)
 }
 
 // completeRequest records the final outcome of an external request or of a consumer's call.
 func (r *Run) completeRequest(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	caller, since, consumerID, tag, weight := c.requestSourceIndex, c.requestStartedAt, c.consumerID, c.consumerCallTag, c.mergedCallCount
-	isWrong, how, wait := c.isWrong, c.failure, c.wait
+	caller := c.requestSourceIndex
+	since := c.requestStartedAt
+	consumerID := c.consumerID
+	tag := c.consumerCallTag
+	weight := c.mergedCallCount
+	isWrong := c.isWrong
+	how := c.failure
+	wait := c.wait
 	r.freeCall(id)
 	if caller < 0 {
 		r.opts.Environment.OnResponse(now, consumerID, tag, succeeded)
@@ -103,7 +112,8 @@ func (r *Run) admitToRetryBuffer(now sim.Time, id callID) bool {
 	c := &r.calls[id]
 	src := r.retryBufferOwner(c)
 	if excess := c.mergedCallCount - (src.retryBufferSize - src.requestsAwaitingRetry); excess > 0 {
-		counts, dropped := &r.requestSources[c.requestSourceIndex].counts, r.countOf(c.failure, excess, now.Sub(r.opts.Start))
+		counts := &r.requestSources[c.requestSourceIndex].counts
+		dropped := r.countOf(c.failure, excess, now.Sub(r.opts.Start))
 		counts.Dropped += excess
 		counts.DroppedWays.Add(dropped)
 		r.reportOutcome(now, c.requestStartedAt, c.requestSourceIndex, Dropped, excess, dropped)
@@ -145,7 +155,9 @@ func (r *Run) RequestCounts() []tally.RequestCounts {
 func (r *Run) RequestTotals() (total, answered, wrong int64) {
 	for i := range r.requestSources {
 		if src := &r.requestSources[i]; src.Path != ShadowPath {
-			total, answered, wrong = total+src.counts.Total, answered+src.counts.Answered, wrong+src.counts.Wrong
+			total += src.counts.Total
+			answered += src.counts.Answered
+			wrong += src.counts.Wrong
 		}
 	}
 	return total, answered, wrong

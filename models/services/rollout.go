@@ -35,7 +35,9 @@ func (v *Validator) IsWatching() bool { return v.plan.Validator != nil && !v.Cou
 func (v *Validator) AddMismatches(at time.Duration, n int64) {
 	v.mismatches += n
 	if v.IsWatching() && v.mismatches >= int64(v.plan.Validator.Mismatches) {
-		v.Counts.HasAlarm, v.Counts.AlarmAt, v.RollbackAt = true, at, at+min(v.plan.RollbackAfter, scenario.Forever-at)
+		v.Counts.HasAlarm = true
+		v.Counts.AlarmAt = at
+		v.RollbackAt = at + min(v.plan.RollbackAfter, scenario.Forever-at)
 	}
 }
 
@@ -57,8 +59,10 @@ type rollout struct {
 // routeRequest starts a request of a source with a rollout. Its user's hash, which is uniform in
 // [0, 1), selects the path.
 func (r *Run) routeRequest(now sim.Time, source int) {
-	x, at := r.requestSources[source].rollout, now.Sub(r.opts.Start)
-	hash, shadowDraw := x.users.Float64(), x.users.Float64()
+	x := r.requestSources[source].rollout
+	at := now.Sub(r.opts.Start)
+	hash := x.users.Float64()
+	shadowDraw := x.users.Float64()
 	if hash < NewPath.Fraction(x.plan, at, x.RollbackAt) {
 		r.StartRequest(now, x.newRoute)
 		return
@@ -77,7 +81,8 @@ func (r *Run) recordBadResults(now, since sim.Time, route int32, isWrong bool, n
 	if x == nil {
 		return
 	}
-	at, step := now.Sub(r.opts.Start), x.plan.StepAt(since.Sub(r.opts.Start))
+	at := now.Sub(r.opts.Start)
+	step := x.plan.StepAt(since.Sub(r.opts.Start))
 	switch {
 	case src.Path == ShadowPath:
 		x.SampleDifferences(at, float64(n))

@@ -41,9 +41,11 @@ func Routes(sources []scenario.RequestSource) (all []Route) {
 // Fraction returns the number of requests on a path per request of its source, at the given time
 // since the start of the load. A rollback ends both the new path and the shadow path.
 func (p Path) Fraction(r *scenario.Rollout, at, rollbackAt time.Duration) float64 {
-	share, shadow := 0.0, 0.0
+	share := 0.0
+	shadow := 0.0
 	if r != nil && at < rollbackAt {
-		share, shadow = r.ShareAt(at), r.Shadow
+		share = r.ShareAt(at)
+		shadow = r.Shadow
 	}
 	return [...]float64{OldPath: 1 - share, NewPath: share, ShadowPath: shadow * (1 - share)}[p]
 }
@@ -61,9 +63,11 @@ func (c *RouteCounts) threadSecondsPerRequest() float64 {
 
 // SumBySource converts the counts of each of Routes(sources) into those of each request source.
 func SumBySource(all []scenario.Service, sources []scenario.RequestSource, counts []RouteCounts) []tally.RequestCounts {
-	graph, sums := scenario.Spec{Services: all}, make([]tally.RequestCounts, len(sources))
+	graph := scenario.Spec{Services: all}
+	sums := make([]tally.RequestCounts, len(sources))
 	for i, route := range Routes(sources) {
-		sum, c := &sums[route.Source], &counts[i]
+		sum := &sums[route.Source]
+		c := &counts[i]
 		switch {
 		case sources[route.Source].Rollout == nil:
 			*sum = c.RequestCounts

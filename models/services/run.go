@@ -149,12 +149,14 @@ func New(o Options) *Run {
 
 // addRoute adds the caller of a route. If the Run generates requests, it schedules the first one.
 func (r *Run) addRoute(route Route) {
-	i, q := len(r.requestSources), &r.opts.RequestSources[route.Source]
+	i := len(r.requestSources)
+	q := &r.opts.RequestSources[route.Source]
 	caller := callParticipant{downstreamServiceIndices: []int{route.Service}, timeout: q.Timeout, maxRetries: q.Retries, retryBackoff: q.Backoff}
 	if route.Path == ShadowPath {
 		caller.maxRetries = 0
 	}
-	r.callParticipants, r.requestSources = append(r.callParticipants, caller), append(r.requestSources, requestSource{Route: route, retryBufferSize: int64(q.Buffer)})
+	r.callParticipants = append(r.callParticipants, caller)
+	r.requestSources = append(r.requestSources, requestSource{Route: route, retryBufferSize: int64(q.Buffer)})
 	switch {
 	case r.opts.RequestRateCurves == nil:
 	case route.Path == OldPath:
@@ -245,7 +247,8 @@ func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
 
 // BusyThreadFraction returns the fraction of a service's threads that are busy now.
 func (r *Run) BusyThreadFraction(service int) float64 {
-	s, free := &r.opts.Services[service], 0
+	s := &r.opts.Services[service]
+	free := 0
 	for _, inst := range r.instances[r.callParticipants[service].firstInstanceIndex:][:s.Instances] {
 		free += int(inst.freeThreads)
 	}

@@ -88,7 +88,8 @@ func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	}
 	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{SlowdownFactor: 1000})
 	s.runUntil(14 * time.Second)
-	got, want := s.run.SaturatedServices(), []services.SaturatedService{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}
+	got := s.run.SaturatedServices()
+	want := []services.SaturatedService{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}
 	if !slices.Equal(got, want) {
 		t.Errorf("%v; want %v", got, want)
 	}

@@ -37,7 +37,9 @@ func (r *Run) isSaturated(service int) bool {
 
 func (r *Run) diagnoseSaturation(service int) SaturatedService {
 	calls := make([]int, len(r.instances)) // outstanding calls of the service, per downstream instance
-	waiting, working, publishing := make([]int, len(r.opts.Services)), 0, 0
+	waiting := make([]int, len(r.opts.Services))
+	working := 0
+	publishing := 0
 	for i := range r.calls {
 		c := &r.calls[i]
 		switch {
@@ -57,11 +59,13 @@ func (r *Run) diagnoseSaturation(service int) SaturatedService {
 	out := SaturatedService{ServiceIndex: service, BlockedOnService: -1, BlockedOnInstance: -1}
 	for to, n := range waiting {
 		if n > working {
-			working, out.BlockedOnService = n, to
+			working = n
+			out.BlockedOnService = to
 		}
 	}
 	if publishing > working {
-		out.BlockedOnService, out.BlockedOnPublish = -1, true
+		out.BlockedOnService = -1
+		out.BlockedOnPublish = true
 	}
 	if out.BlockedOnService < 0 {
 		return out

@@ -32,7 +32,8 @@ func (p *timeoutQueue) add(t pendingAttempt, calls []call) bool {
 		// With a long timeout, most attempts finish long before they expire, so remove the finished
 		// ones. Keep the oldest attempt, because the scheduled timeout event belongs to it.
 		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t pendingAttempt) bool { return calls[t.call].generation != t.generation })
-		p.attempts, p.lenAfterPrune = p.attempts[:p.head+1+len(open)], len(open)
+		p.attempts = p.attempts[:p.head+1+len(open)]
+		p.lenAfterPrune = len(open)
 	}
 	if p.head > len(p.attempts)/2 {
 		p.attempts, p.head = p.attempts[:copy(p.attempts, p.attempts[p.head:])], 0
@@ -66,6 +67,7 @@ func (r *Run) onTimeoutCheck(now sim.Time, caller participantID) {
 func (r *Run) abandonCall(now sim.Time, id callID) {
 	parent := r.calls[id].parentCall
 	r.endAttempt(now, id)
-	r.calls[id].parentCall, r.calls[parent].childCall = noCall, noCall
+	r.calls[id].parentCall = noCall
+	r.calls[parent].childCall = noCall
 	r.onAttemptFailed(now, parent, r.timeoutOf(id))
 }

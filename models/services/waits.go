@@ -31,7 +31,8 @@ func (w *Wait) add(step *Wait) {
 	case step.Service == w.Service:
 		w.serviceTime += step.serviceTime
 	case step.serviceTime > w.serviceTime:
-		w.Service, w.serviceTime = step.Service, step.serviceTime
+		w.Service = step.Service
+		w.serviceTime = step.serviceTime
 	}
 }
 
@@ -48,7 +49,9 @@ func (p *publishingClock) totalAt(now sim.Time) time.Duration {
 }
 
 func (p *publishingClock) addThreads(now sim.Time, count int32) {
-	p.total, p.changedAt, p.threadCount = p.totalAt(now), now, p.threadCount+count
+	p.total = p.totalAt(now)
+	p.changedAt = now
+	p.threadCount += count
 }
 
 // queueWait returns the wait of a call that has been queued until now. All threads were busy in that
@@ -80,7 +83,8 @@ func (r *Run) waitSoFar(now sim.Time, id callID) Wait {
 
 // endAttempt adds the wait of a call to that of its parent, which no longer waits for it.
 func (r *Run) endAttempt(now sim.Time, id callID) {
-	w, parent := r.waitSoFar(now, id), &r.calls[r.calls[id].parentCall]
+	w := r.waitSoFar(now, id)
+	parent := &r.calls[r.calls[id].parentCall]
 	parent.wait.add(&w)
 	if times := r.callParticipants[parent.executingParticipant].timeByService; times != nil {
 		times[w.Service] += now.Sub(r.calls[id].sentAt)

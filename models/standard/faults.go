@@ -64,7 +64,8 @@ func standardFaults(spec *scenario.Spec) []standardFault {
 	if fb.targetTopic == nil {
 		return []standardFault{{description: "all standard faults", skipReason: "the scenario has no traffic"}}
 	}
-	topic, outage := fb.targetTopic.Name, periodOf(fb.downtime)
+	topic := fb.targetTopic.Name
+	outage := periodOf(fb.downtime)
 	duration := fb.downtime + fb.startupTime + recoveryTime + fb.catchUpTime(fb.downtime)
 	return []standardFault{
 		{
@@ -104,7 +105,8 @@ func (fb *faultBuilder) twoBrokerCrashFault(duration time.Duration) standardFaul
 		f.skipReason = fmt.Sprintf("the cluster has only %s", format.Count(n, "broker"))
 		return f
 	}
-	topic, outage := fb.targetTopic.Name, periodOf(fb.downtime)
+	topic := fb.targetTopic.Name
+	outage := periodOf(fb.downtime)
 	if fb.targetTopic.ReplicationFactor == 1 {
 		f.entries = fb.inCluster(failure.LeaderCrash(topic, outage), failure.BrokerCrash(failure.RandomBroker, outage))
 	} else {
@@ -175,10 +177,12 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 	perBroker := stop + max(fb.cluster.Config.SessionTimeout, fb.startupTime) + pause
 	available := maxFaultCaseDuration - faultStart - recoveryTime
 	f := standardFault{name: "rolling-restart", description: "a rolling restart of all brokers"}
-	brokers, target := len(fb.cluster.Brokers), failure.EachBroker
+	brokers := len(fb.cluster.Brokers)
+	target := failure.EachBroker
 	if time.Duration(brokers)*perBroker > available {
 		if racks := fb.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
-			f.description, target = "a rolling restart of one rack", failure.Rack(racks[0])
+			f.description = "a rolling restart of one rack"
+			target = failure.Rack(racks[0])
 			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}

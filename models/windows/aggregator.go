@@ -95,9 +95,11 @@ func (a *Aggregator) Process(now sim.Time, at Position, e Event) {
 		a.partitions[at.Partition] = p
 	}
 	if at.Assignment > p.assignment {
-		p.assignment, p.clock.Task = at.Assignment, 0
+		p.assignment = at.Assignment
+		p.clock.Task = 0
 	}
-	p.clock, p.lastOffset = Clock{max(p.clock.Task, e.Time), max(p.clock.Store, e.Time)}, max(p.lastOffset, at.Offset)
+	p.clock = Clock{max(p.clock.Task, e.Time), max(p.clock.Store, e.Time)}
+	p.lastOffset = max(p.lastOffset, at.Offset)
 	s := a.sessions[e.Key]
 	if s == nil || s.Process(a.rules, e.Number, p.clock) { // All windows of a released session are closed.
 		a.tally.AddLateRecords(1)

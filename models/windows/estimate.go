@@ -129,7 +129,8 @@ func (e *estimator) intervalsAt(quantile float64) int {
 func (e *estimator) sampleAllSessions(n int) {
 	// A Generator has started as many sessions as have ended, plus those that are active.
 	const steps = 1024
-	share, every := e.firstEventShare(), e.Sessions.Every
+	share := e.firstEventShare()
+	every := e.Sessions.Every
 	timeAt := func(step float64) sim.Time { return sim.Time(float64(e.Duration) * step / steps) }
 	var started [steps + 1]float64
 	for i := 1; i <= steps; i++ {
@@ -140,11 +141,15 @@ func (e *estimator) sampleAllSessions(n int) {
 	if started[steps] == 0 {
 		return
 	}
-	weight, offset, length, stop := started[steps]/float64(n), e.random.Float64InOpenInterval(), e.random.Float64(), e.random.Float64()
+	weight := started[steps] / float64(n)
+	offset := e.random.Float64InOpenInterval()
+	length := e.random.Float64()
+	stop := e.random.Float64()
 	for i := range n {
 		target := min(started[steps], weight*(float64(i)+offset))
 		step := sort.SearchFloat64s(started[:], target)
-		length, stop = math.Mod(length+math.Phi, 1), math.Mod(stop+math.Sqrt2, 1)
+		length = math.Mod(length+math.Phi, 1)
+		stop = math.Mod(stop+math.Sqrt2, 1)
 		e.generate(timeAt(float64(step)-(started[step]-target)/(started[step]-started[step-1])), e.intervalsAt(length), stop >= e.Sessions.NoStop)
 		e.scoreUndisturbed(weight)
 		for _, r := range e.session.Results() {
@@ -213,7 +218,8 @@ func (e *estimator) sampleAffectedSessions(kind DisturbanceKind, n int) {
 // eventTimeAt returns a quantile of the times of the events in a disturbance's period.
 func (e *estimator) eventTimeAt(d *Disturbance, quantile float64) sim.Time {
 	const bisections = 20
-	from, high := max(d.From, 0), min(d.To, sim.Time(e.Duration))
+	from := max(d.From, 0)
+	high := min(d.To, sim.Time(e.Duration))
 	low, target := from, quantile*e.Generated(from, high)
 	for range bisections {
 		if middle := low + (high-low)/2; e.Generated(from, middle) <= target {
@@ -240,7 +246,8 @@ func (e *estimator) generateAround(at sim.Time) {
 // the time drawnAt. It returns how often a disturbance affects an event.
 func (e *estimator) disturb(drawn *Disturbance, drawnAt sim.Time) (hits int) {
 	position := drawn.FirstPosition + float64(drawn.SessionShare*e.random.Float64())
-	e.fates, e.deliveries = e.fates[:0], e.deliveries[:0]
+	e.fates = e.fates[:0]
+	e.deliveries = e.deliveries[:0]
 	for _, event := range e.events {
 		e.fates = append(e.fates, fate{streamTime: event.Time})
 	}
@@ -263,7 +270,8 @@ func (e *estimator) disturb(drawn *Disturbance, drawnAt sim.Time) (hits int) {
 }
 
 func (e *estimator) affect(d *Disturbance, event *Event) {
-	f, streamTime := &e.fates[event.Number], event.Time
+	f := &e.fates[event.Number]
+	streamTime := event.Time
 	if d.StreamTime != nil {
 		streamTime = max(streamTime, d.StreamTime(event.Time, e.random))
 	}
@@ -298,7 +306,8 @@ func (e *estimator) scoreDisturbed(weight float64) {
 		return cmp.Or(cmp.Compare(a.streamTime, b.streamTime), cmp.Compare(a.number, b.number))
 	})
 	for _, d := range e.deliveries {
-		f, clock := &e.fates[d.number], Clock{d.streamTime, d.streamTime}
+		f := &e.fates[d.number]
+		clock := Clock{d.streamTime, d.streamTime}
 		if d.isReplay { // The new owner reads the records in the same order as the previous one.
 			clock.Task = f.streamTime
 		}

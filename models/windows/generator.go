@@ -29,7 +29,8 @@ func NewGenerator(spec *scenario.Spec, producer int, seed uint64) *Generator {
 func (g *Generator) Next(at sim.Time) Event {
 	e := Event{Key: g.nextKey, Time: at}
 	if len(g.active) > 0 && g.active[0].Time.Add(g.sessions.Every) <= at {
-		e.Key, e.Number = g.active[0].Key, g.active[0].Number+1
+		e.Key = g.active[0].Key
+		e.Number = g.active[0].Number + 1
 		g.active = g.active[1:]
 		e.IsLast = g.random.Bernoulli(g.sessions.EndProbability())
 		e.IsStop = e.IsLast && !g.random.Bernoulli(g.sessions.NoStop)

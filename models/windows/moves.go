@@ -21,8 +21,10 @@ const (
 // The source's disturbances are ignored.
 func (t *Tally) EstimateMoves(s *Source, moves float64, seen SessionPart, random *rng.Stream) {
 	e := &estimator{Source: s, tally: t, random: random}
-	n, every := e.sampleSize()/disturbedSampleRatio, s.Sessions.Every
-	weight, wholeLoad := moves/float64(n), &Disturbance{To: sim.Time(s.Duration)}
+	n := e.sampleSize() / disturbedSampleRatio
+	every := s.Sessions.Every
+	weight := moves / float64(n)
+	wholeLoad := &Disturbance{To: sim.Time(s.Duration)}
 	for i := range n {
 		at := e.eventTimeAt(wholeLoad, (float64(i)+random.Float64())/float64(n))
 		intervals := e.intervalsAt(random.Float64())

@@ -34,7 +34,10 @@ type Session struct {
 }
 
 // Reset empties the session and keeps its memory.
-func (s *Session) Reset() { s.events, s.results = s.events[:0], s.results[:0] }
+func (s *Session) Reset() {
+	s.events = s.events[:0]
+	s.results = s.results[:0]
+}
 
 // Generate adds the session's next event. Its Number must be the number of earlier events.
 func (s *Session) Generate(e Event) { s.events = append(s.events, eventState{Event: e}) }
@@ -91,14 +94,16 @@ func (s *Session) Score(t *Tally, weight float64) {
 	for i := range s.events {
 		t.eventTimes = append(t.eventTimes, s.events[i].Time)
 	}
-	events, results := s.events, s.results
+	events := s.events
+	results := s.results
 	for _, expected := range Expected(t.rules, t.eventTimes) {
 		n := 0
 		for n < len(results) && canAbsorb(t.rules, expected, results[n].Start) {
 			n++
 		}
 		t.scoreWindow(expected, events[:expected.Count], results[:n], weight)
-		events, results = events[expected.Count:], results[n:]
+		events = events[expected.Count:]
+		results = results[n:]
 	}
 }
 

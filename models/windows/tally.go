@@ -101,7 +101,8 @@ func (t *Tally) scoreWindow(expected Result, events []eventState, results []Resu
 // ID of each event for as long as the window is open, because a duplicate could still change it.
 func (t *Tally) addState(r Result, events []eventState, weight float64) {
 	sampleAt := func(at sim.Time) sim.Time { return min((at+t.sampleInterval-1)/t.sampleInterval, stateSamples) }
-	closes, isOpen := sampleAt(ClosesAt(t.rules, r)), false
+	closes := sampleAt(ClosesAt(t.rules, r))
+	isOpen := false
 	for i := range events {
 		e := &events[i]
 		if e.timesCounted == 0 || e.Time < r.Start || e.Time > r.End {
@@ -129,9 +130,11 @@ func (t *Tally) Counts() *Counts {
 		c.Wrong += round(n)
 	}
 	c.Total = max(c.Total, c.Wrong)
-	open, ids := 0.0, 0.0
+	open := 0.0
+	ids := 0.0
 	for i := range stateSamples {
-		open, ids = open+t.windowChanges[i], ids+t.recordIDChanges[i]
+		open += t.windowChanges[i]
+		ids += t.recordIDChanges[i]
 		if size := round(open)*windowBytes + round(ids)*recordIDBytes; size > c.StateBytes {
 			c.StateBytes, c.DeduplicationBytes = size, round(ids)*recordIDBytes
 		}

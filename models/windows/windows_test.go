@@ -19,8 +19,10 @@ func TestSessionFollowsKafkaStreams(t *testing.T) {
 	t.Parallel()
 	session := scenario.Windows{Gap: 5 * time.Second, Grace: 2 * time.Second}
 	tumbling := scenario.Windows{Size: 10 * time.Second, Grace: 2 * time.Second}
-	deduplicated, deduplicatedTumbling := session, tumbling
-	deduplicated.Deduplicate, deduplicatedTumbling.Deduplicate = true, true
+	deduplicated := session
+	deduplicatedTumbling := tumbling
+	deduplicated.Deduplicate = true
+	deduplicatedTumbling.Deduplicate = true
 	type outcome struct {
 		total, missing, late int64
 		wrong                [CauseCount]int64
@@ -100,7 +102,9 @@ func TestAggregatorHoldsOnlyOpenSessions(t *testing.T) {
 	t.Parallel()
 	const duration, open = 2000 * time.Second, 200 + 8*100.0/11
 	spec := &scenario.Spec{Producers: []scenario.Producer{{Sessions: &scenario.Sessions{Length: 20 * time.Second, Every: 2 * time.Second, NoStop: 0.5}}}}
-	g, a, most := NewGenerator(spec, 0, 1), NewAggregator(&scenario.Windows{Gap: 6 * time.Second, Grace: 2 * time.Second}, duration), 0
+	g := NewGenerator(spec, 0, 1)
+	a := NewAggregator(&scenario.Windows{Gap: 6 * time.Second, Grace: 2 * time.Second}, duration)
+	most := 0
 	for at := sim.Time(0); at < sim.Time(duration); at = at.Add(10 * time.Millisecond) {
 		e := g.Next(at)
 		a.Generate(e)
@@ -141,8 +145,11 @@ func TestEstimateMatchesClosedForms(t *testing.T) {
 		// If all sessions have left the store, each replayed event becomes a result of its own.
 		"expired sessions": {Disturbance{Kind: Replay, To: seconds(60), SessionShare: 0.1, StreamTime: func(sim.Time, *rng.Stream) sim.Time { return seconds(50_000) }}, true, 0.1 * rate * 60},
 	} {
-		d, random := c.disturbance, rng.New(1, name, "windows")
-		d.From, d.To, d.RecordShare = seconds(20_000), seconds(20_000)+d.To, 1
+		d := c.disturbance
+		random := rng.New(1, name, "windows")
+		d.From = seconds(20_000)
+		d.To = seconds(20_000) + d.To
+		d.RecordShare = 1
 		tally := NewTally(&scenario.Windows{Gap: 30 * time.Minute, Deduplicate: c.deduplicate}, 12*time.Hour)
 		tally.Estimate(&Source{
 			Sessions: &scenario.Sessions{Length: 40 * time.Minute, Every: every * time.Second}, Duration: 12 * time.Hour, Disturbances: []Disturbance{d},
@@ -162,7 +169,8 @@ func TestEstimateMatchesClosedForms(t *testing.T) {
 func TestEachPartOfAMovedSessionIsWrong(t *testing.T) {
 	t.Parallel()
 	for seen, cause := range map[SessionPart]Cause{BeforeMove: Timeout, AfterMove: Lost} {
-		tally, random := NewTally(&scenario.Windows{Gap: time.Minute}, 24*time.Hour), rng.New(1, "group", "windows")
+		tally := NewTally(&scenario.Windows{Gap: time.Minute}, 24*time.Hour)
+		random := rng.New(1, "group", "windows")
 		tally.EstimateMoves(&Source{
 			Sessions: &scenario.Sessions{Length: time.Minute, Every: 10 * time.Second}, Duration: 24 * time.Hour,
 			Generated: func(from, to sim.Time) float64 { return to.Sub(from).Seconds() },

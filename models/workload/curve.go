@@ -81,7 +81,8 @@ func NewCurve(spec scenario.RateCurve, end time.Duration) *Curve {
 		panic(fmt.Sprintf("workload: unknown shape %d", spec.Shape))
 	}
 	breaks := c.Breakpoints()
-	c.segments, c.peakRateBySegment = make([]curveSegment, 0, len(breaks)), make([]float64, 0, len(breaks))
+	c.segments = make([]curveSegment, 0, len(breaks))
+	c.peakRateBySegment = make([]float64, 0, len(breaks))
 	for i, from := range breaks {
 		to := c.end
 		if i+1 < len(breaks) {
@@ -249,7 +250,8 @@ func multiplyPolynomials(a, b []float64) []float64 {
 // segmentIndexAt returns the index of the segment that contains t, for 0 ≤ t < end.
 func (c *Curve) segmentIndexAt(t sim.Time) int {
 	part := t / c.lookupBucketWidth
-	low, high := int(c.segmentIndexByBucket[part]), int(c.segmentIndexByBucket[part+1])
+	low := int(c.segmentIndexByBucket[part])
+	high := int(c.segmentIndexByBucket[part+1])
 	for low < high {
 		if middle := (low + high + 1) / 2; c.segments[middle].from <= t {
 			low = middle
@@ -326,7 +328,8 @@ func (c *Curve) segmentIntegral(s *curveSegment, x float64) float64 {
 
 func (c *Curve) integrateByParts(s *curveSegment, x float64) float64 {
 	sin, cos := math.Sincos(s.diurnalStartAngle + float64(c.angularFrequency*x))
-	sum, scale := 0.0, 1/c.angularFrequency
+	sum := 0.0
+	scale := 1 / c.angularFrequency
 	for j := range s.polynomialCoefficients {
 		derivative := 0.0 // the j-th derivative of the polynomial at x
 		for i := len(s.polynomialCoefficients) - 1; i >= j; i-- {
@@ -355,7 +358,8 @@ func (c *Curve) MaxRate(from, to sim.Time) unit.Rate {
 		return 0
 	}
 	first, last := c.segmentIndexAt(from), c.segmentIndexAt(to-1)
-	s, end := &c.segments[first], &c.segments[last]
+	s := &c.segments[first]
+	end := &c.segments[last]
 	a, b := from.Sub(s.from).Seconds(), to.Sub(end.from).Seconds()
 	if first == last {
 		return unit.Rate(c.segmentMaxRate(s, a, b, 0))
@@ -391,7 +395,8 @@ func (c *Curve) segmentMaxRate(s *curveSegment, a, b, seen float64) float64 {
 func (c *Curve) rateUpperBound(s *curveSegment, a, b float64) float64 {
 	most := 1.0
 	if s.isDiurnal {
-		first, last := s.diurnalStartAngle+float64(c.angularFrequency*a), s.diurnalStartAngle+float64(c.angularFrequency*b)
+		first := s.diurnalStartAngle + float64(c.angularFrequency*a)
+		last := s.diurnalStartAngle + float64(c.angularFrequency*b)
 		most = c.diurnalMeanRate - float64(c.diurnalAmplitude*min(math.Cos(first), math.Cos(last)))
 		if peak := math.Pi + float64(2*math.Pi*math.Ceil((first-math.Pi)/(2*math.Pi))); peak <= last {
 			most = c.diurnalMeanRate + c.diurnalAmplitude

@@ -45,7 +45,8 @@ func TestDiurnalRateIsLowestAtMidnightAndHighestAtNoon(t *testing.T) {
 	u = NewCurve(c, 14*day)
 	checkNear(t, "rate at 15 h with a phase of 3 h", float64(u.Rate(simTime(15*time.Hour))), 1000, 1e-9)
 
-	c.Phase, c.Weekend = 0, 0.5
+	c.Phase = 0
+	c.Weekend = 0.5
 	u = NewCurve(c, 14*day)
 	for d, want := range []float64{1000, 1000, 1000, 1000, 1000, 500, 500, 1000} {
 		checkNear(t, fmt.Sprintf("noon of day %d", d+1), float64(u.Rate(simTime(time.Duration(d)*day+12*time.Hour))), want, 1e-9)

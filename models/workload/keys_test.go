@@ -48,13 +48,18 @@ func TestKeysFollowZipf(t *testing.T) {
 			for range draws {
 				seen[keys.Next(&s)]++
 			}
-			chi, classes, want, got := 0.0, 0.0, 0.0, 0.0
+			chi := 0.0
+			classes := 0.0
+			want := 0.0
+			got := 0.0
 			for key, weight := range weights {
-				want, got = want+draws*weight/sum, got+seen[key]
+				want += draws * weight / sum
+				got += seen[key]
 				if want >= 10 || key == count-1 { // Combine rare keys into one bin, because the χ² test needs at least 10 expected draws per bin.
 					chi += (got - want) * (got - want) / max(want, 1)
 					classes++
-					want, got = 0, 0
+					want = 0
+					got = 0
 				}
 			}
 			// Allow four standard deviations of χ², plus a margin because the last bin may have few
@@ -76,7 +81,8 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 		{1, 7.485471 / 21.300482}, // For skew 1, the expected fraction is the ratio of the harmonic numbers H(1000) and H(10⁹) ≈ ln 10⁹ + γ.
 		{2, 1.643935 / 1.644934},
 	} {
-		keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
+		keys := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: c.skew})
+		s := rng.New(1, "keys", "draws")
 		frequent := 0.0
 		for range draws {
 			if keys.Next(&s) < 1000 {
@@ -93,7 +99,8 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 // first million.
 func TestPartitionFractionsIncludeRareKeys(t *testing.T) {
 	t.Parallel()
-	total, shares := 0.0, new(PartitionFractionCache).RecordFractionsByPartition(scenario.KeyDistribution{Count: 100_000_000}, 12)
+	total := 0.0
+	shares := new(PartitionFractionCache).RecordFractionsByPartition(scenario.KeyDistribution{Count: 100_000_000}, 12)
 	for p, share := range shares {
 		total += share
 		if !(math.Abs(share-1.0/12) <= 0.001) {
@@ -108,7 +115,8 @@ func TestPartitionFractionsIncludeRareKeys(t *testing.T) {
 func BenchmarkDrawAndPartitionKey(b *testing.B) {
 	for name, count := range map[string]int{"few": 10_000, "many": 100_000_000} {
 		b.Run(name, func(b *testing.B) {
-			keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")
+			keys := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: 0.9})
+			s := rng.New(1, "keys", "draws")
 			for b.Loop() {
 				PartitionOfKey(0, keys.Next(&s), 12)
 			}
@@ -127,7 +135,8 @@ func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 		sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: p99})
 		const draws = 400_000
 		all := make([]unit.Bytes, draws)
-		sum, squares := 0.0, 0.0
+		sum := 0.0
+		squares := 0.0
 		for i := range all {
 			all[i] = sizes.Next(&s)
 			sum += float64(all[i])

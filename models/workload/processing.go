@@ -42,7 +42,8 @@ func (s *ProcessingSampler) Next(count int32) (n int32, total time.Duration) {
 	if count == 1 && !s.isSlowNext {
 		return 1, DrawProcessingTime(s.Random, s.Processing)
 	}
-	n, sum := count, float64(count)*float64(s.Processing.Time)
+	n = count
+	sum := float64(count) * float64(s.Processing.Time)
 	switch s.Processing.Distribution {
 	case scenario.ExponentialDistribution:
 		sum = s.Random.Gamma(float64(count)) * float64(s.Processing.Time)

@@ -23,11 +23,14 @@ func TestProcessingSamplerAgreesWithSingleDraws(t *testing.T) {
 	} {
 		random := rng.New(1, "processing", "times")
 		sampler := ProcessingSampler{Processing: &p, Random: &random, Limit: scenario.Year}
-		got, want, draws := make([]time.Duration, samples), make([]time.Duration, samples), 0
+		got := make([]time.Duration, samples)
+		want := make([]time.Duration, samples)
+		draws := 0
 		for i := range samples {
 			for left := int32(count); left > 0; draws++ {
 				n, total := sampler.Next(left)
-				left, got[i] = left-n, got[i]+total
+				left -= n
+				got[i] += total
 			}
 			for range count {
 				want[i] += DrawProcessingTime(&random, &p)

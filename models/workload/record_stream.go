@@ -66,7 +66,8 @@ func (s *RecordStream) SetShare(now sim.Time, fraction float64) {
 
 // ExpectedCountBy returns the mean of CountBy. It draws nothing.
 func (s *RecordStream) ExpectedCountBy(t sim.Time) float64 {
-	records, i := s.curve.Integral(t-s.start), len(s.shares)-1
+	records := s.curve.Integral(t - s.start)
+	i := len(s.shares) - 1
 	for i > 0 && s.shares[i].curveRecords > records {
 		i--
 	}
@@ -87,7 +88,8 @@ func (s *RecordStream) TimeOfExpectedCount(records float64) sim.Time {
 	for i > 0 && s.shares[i].streamRecords >= records {
 		i--
 	}
-	share, segments := &s.shares[i], s.curve.segments
+	share := &s.shares[i]
+	segments := s.curve.segments
 	if share.fraction == 0 {
 		return sim.Never
 	}

@@ -14,9 +14,12 @@ import (
 // which are √(variance/n) and variance·√(2/n).
 func checkMoments(t *testing.T, what string, sample []float64, mean, variance float64) {
 	t.Helper()
-	n, sum, squares := float64(len(sample)), 0.0, 0.0
+	n := float64(len(sample))
+	sum := 0.0
+	squares := 0.0
 	for _, x := range sample {
-		sum, squares = sum+x, squares+(x-mean)*(x-mean)
+		sum += x
+		squares += (x - mean) * (x - mean)
 	}
 	if !(math.Abs(sum/n-mean) <= 5*math.Sqrt(variance/n) && math.Abs(squares/n-variance) <= 5*variance*math.Sqrt(2/n)) {
 		t.Errorf("%s: mean %g and variance %g, want %g and %g", what, sum/n, squares/n, mean, variance)
@@ -27,7 +30,8 @@ func checkMoments(t *testing.T, what string, sample []float64, mean, variance fl
 func TestStreamCountsArePoissonInAnyOrderOfQueries(t *testing.T) {
 	t.Parallel()
 	const start, hour = sim.Time(time.Minute), sim.Time(time.Hour)
-	curve, random := NewCurve(diurnalCurve(0.1, 0.01), 24*time.Hour), rng.New(1, "stream", "counts")
+	curve := NewCurve(diurnalCurve(0.1, 0.01), 24*time.Hour)
+	random := rng.New(1, "stream", "counts")
 	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	var early, late, bytes []float64
 	for range 5000 {
@@ -35,7 +39,8 @@ func TestStreamCountsArePoissonInAnyOrderOfQueries(t *testing.T) {
 		s.SetShare(0, 0.25)
 		s.ArrivalTime(300)
 		s.SetShare(start+9*hour, 0.5)
-		all, first := s.CountBy(start+12*hour), s.CountBy(start+3*hour)
+		all := s.CountBy(start + 12*hour)
+		first := s.CountBy(start + 3*hour)
 		if s.ArrivalTime(all) > start+12*hour || s.ArrivalTime(all+1) < start+12*hour || s.CountBy(start+3*hour) != first {
 			t.Fatalf("the arrival times contradict the counts %d and %d", first, all)
 		}
@@ -44,7 +49,8 @@ func TestStreamCountsArePoissonInAnyOrderOfQueries(t *testing.T) {
 		if s.TotalSize(fitting) > 500_000 || s.TotalSize(fitting+1) <= 500_000 {
 			t.Fatalf("the sizes contradict the count %d", fitting)
 		}
-		early, late = append(early, float64(first)), append(late, float64(all-first))
+		early = append(early, float64(first))
+		late = append(late, float64(all-first))
 		bytes = append(bytes, float64(s.TotalSize(first+200)-s.TotalSize(first)))
 	}
 	want := 0.25 * curve.Integral(3*hour)

@@ -19,7 +19,8 @@ type aliasTable struct {
 func newAliasTable(weights []float64, sum float64) *aliasTable {
 	count := len(weights)
 	t := &aliasTable{keepProbability: weights, aliasKey: make([]int32, count)}
-	small, large := make([]int32, 0, count), make([]int32, 0, count)
+	small := make([]int32, 0, count)
+	large := make([]int32, 0, count)
 	for i := range t.keepProbability {
 		t.keepProbability[i] *= float64(count) / sum
 		t.aliasKey[i] = int32(i)
@@ -30,7 +31,8 @@ func newAliasTable(weights []float64, sum float64) *aliasTable {
 		}
 	}
 	for len(small) > 0 && len(large) > 0 {
-		s, l := small[len(small)-1], large[len(large)-1]
+		s := small[len(small)-1]
+		l := large[len(large)-1]
 		small = small[:len(small)-1]
 		t.aliasKey[s] = l
 		t.keepProbability[l] -= 1 - t.keepProbability[s]
@@ -67,7 +69,8 @@ type zipfSampler struct {
 
 func newZipfSampler(k scenario.KeyDistribution) *zipfSampler {
 	z := &zipfSampler{skew: k.Skew, keyCount: float64(k.Count)}
-	z.minArea, z.maxArea = z.areaUpTo(1.5)-1, z.areaUpTo(z.keyCount+0.5)
+	z.minArea = z.areaUpTo(1.5) - 1
+	z.maxArea = z.areaUpTo(z.keyCount + 0.5)
 	return z
 }
 

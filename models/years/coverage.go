@@ -74,7 +74,8 @@ func classifyFailure(f *scenario.Fault, unit scenario.TargetKind, c *scenario.Cl
 	p := f.Process
 	hitsAll := p.Law == scenario.TraceFileFaults || p.Together.Share == 1 || p.Together.Brokers >= len(c.Brokers)
 	// A preset treats a cluster without racks as one zone, so only the user's own faults destroy a region.
-	isRegion, isPreset := unit == scenario.TargetCluster && hitsAll, p.Cause != ""
+	isRegion := unit == scenario.TargetCluster && hitsAll
+	isPreset := p.Cause != ""
 	switch {
 	case p.Human:
 		return result.HumanError

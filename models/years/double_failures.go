@@ -34,7 +34,8 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	if !s.layout.rejectsWritesWithTwoReplicasDown() {
 		return nil
 	}
-	rates, total := make([]float64, s.singleFailureClassCount), 0.0
+	rates := make([]float64, s.singleFailureClassCount)
+	total := 0.0
 	for i := range rates {
 		rates[i] = s.incidentClasses[i].expectedCountPerRun / float64(s.layout.spec.Duration)
 		total += rates[i]
@@ -100,7 +101,8 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, total f
 	trialFrequency := s.incidentClasses[first].expectedCountPerRun / float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total / secondFailureDrawCount
 	var found []doubleFailure
 	for range secondFailureDrawCount {
-		second, at := pickWeightedRandomIndex(rates, total, &draws), from.Add(draws.UniformDuration(0, to.Sub(from)))
+		second := pickWeightedRandomIndex(rates, total, &draws)
+		at := from.Add(draws.UniformDuration(0, to.Sub(from)))
 		faults := s.layout.sampleFaultsOfFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerIncidentClass), &draws)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
@@ -115,7 +117,8 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, total f
 // isSurvivableOverlap reports whether faults affect a partition that is already missing a replica,
 // without taking the last replica of any such partition.
 func (l *clusterLayout) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
-	down, affected := make(map[int]bool), make(map[int]bool)
+	down := make(map[int]bool)
+	affected := make(map[int]bool)
 	for _, o := range outages {
 		if o.From <= at && at < o.From.Add(max(outageDuration(o), time.Second)) {
 			for _, b := range o.Brokers {
@@ -175,7 +178,8 @@ func systematicSample[T any](items []T, weight func(*T) float64, n int, seed uin
 		total += weight(&items[i])
 	}
 	draws := rng.New(seed, "year", "choice")
-	next, cumulative := draws.Float64()*total/float64(n), 0.0
+	next := draws.Float64() * total / float64(n)
+	cumulative := 0.0
 	var chosen []T
 	for i := range items {
 		for cumulative += weight(&items[i]); len(chosen) < n && next < cumulative; next += total / float64(n) {

@@ -19,7 +19,8 @@ import (
 func (s *Study) SampleRunResult(number int) result.Replication {
 	run := make(metricValues, len(s.metrics.columns))
 	copy(run, s.metrics.faultFreeValues)
-	diskUsed, firstFullDisk := s.metrics.indexOf(metricname.DiskUsed), scenario.Forever
+	diskUsed := s.metrics.indexOf(metricname.DiskUsed)
+	firstFullDisk := scenario.Forever
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
 		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), cmp.Or(k.rngStreamName, k.name))
@@ -40,7 +41,8 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	observed := s.metrics.toObservations(run)
 	if firstFullDisk != scenario.Forever {
 		o := &observed[s.metrics.indexOf(metricname.DiskFullAfter)]
-		o.Observed, o.Value = true, firstFullDisk.Seconds()
+		o.Observed = true
+		o.Value = firstFullDisk.Seconds()
 	}
 	return result.Replication{Index: number, Observations: observed, Overloads: s.metrics.overloads}
 }

@@ -24,11 +24,13 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 				s.metrics.faultFreeValueOf(metricname.RecordsGenerated+labels))
 		case metricname.LossProbability:
 			e := s.frequencyOfImpact(s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked + labels)))
-			m.Mean, m.CI95 = -math.Expm1(-e.mean), result.Interval{Low: -math.Expm1(-e.low), High: -math.Expm1(-e.high)}
+			m.Mean = -math.Expm1(-e.mean)
+			m.CI95 = result.Interval{Low: -math.Expm1(-e.low), High: -math.Expm1(-e.high)}
 		case metricname.RecordsDelivered:
 			lost := s.expectedPerRun(s.metrics.totalLostRecordsMeasure(labels))
 			total := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
-			m.Mean, m.CI95 = total-lost.mean, result.Interval{Low: total - lost.high, High: total - lost.low}
+			m.Mean = total - lost.mean
+			m.CI95 = result.Interval{Low: total - lost.high, High: total - lost.low}
 		default:
 			s.setExpectedMetricValue(m)
 		}
@@ -44,10 +46,12 @@ func (s *Study) setExpectedMetricValue(m *result.Metric) {
 	e := s.expectedPerRun(s.metrics.measureOfColumn(at))
 	switch s.metrics.columns[at].aggregation {
 	case aggregateSum:
-		m.Mean, m.CI95 = max(0, e.mean), result.Interval{Low: max(0, e.low), High: max(0, e.high)}
+		m.Mean = max(0, e.mean)
+		m.CI95 = result.Interval{Low: max(0, e.low), High: max(0, e.high)}
 	case aggregateRatioDeficit:
 		total := s.metrics.ratioDenominators[at]
-		m.Mean, m.CI95 = 1-e.mean/total, result.Interval{Low: max(0, 1-e.high/total), High: min(1, 1-e.low/total)}
+		m.Mean = 1 - e.mean/total
+		m.CI95 = result.Interval{Low: max(0, 1-e.high/total), High: min(1, 1-e.low/total)}
 	case aggregateMax, aggregateNone, aggregateFaultFree, aggregateDerived:
 	}
 }
@@ -75,12 +79,14 @@ func (s *Study) setDurabilityMetric(m *result.Metric, q impactMeasure, total flo
 	e := s.expectedPerRun(q)
 	lost := e.mean / total
 	if !strings.HasSuffix(m.Name, ".nines") && !strings.Contains(m.Name, ".nines{") {
-		m.Mean, m.CI95 = 1-lost, result.Interval{Low: 1 - min(1, e.high/total), High: 1 - max(0, e.low)/total}
+		m.Mean = 1 - lost
+		m.CI95 = result.Interval{Low: 1 - min(1, e.high/total), High: 1 - max(0, e.low)/total}
 		return
 	}
 	m.Bound = e.mean <= 0
 	n := s.estimateNines(q, total)
-	m.Mean, m.CI95 = n.Mean, n.CI95
+	m.Mean = n.Mean
+	m.CI95 = n.CI95
 	if m.Bound {
 		m.Mean = m.CI95.Low
 	}

@@ -65,7 +65,8 @@ func (l *clusterLayout) maxRejectedRecordsIn(outages []flow.Outage) float64 {
 		changes = append(changes, o.From, o.To)
 	}
 	slices.Sort(changes)
-	blocked, tolerated := time.Duration(0), l.toleratedMissingReplicas()
+	blocked := time.Duration(0)
+	tolerated := l.toleratedMissingReplicas()
 	for i := 1; i < len(changes); i++ {
 		missing := 0
 		for _, o := range outages {
@@ -86,7 +87,8 @@ func (l *clusterLayout) toleratedMissingReplicas() int {
 	tolerated := math.MaxInt
 	for i := range l.spec.Producers {
 		for _, t := range l.spec.Producers[i].TopicIndexes() {
-			topic, needed := &l.spec.Topics[t], 1
+			topic := &l.spec.Topics[t]
+			needed := 1
 			if l.spec.Producers[i].Config.Acks == scenario.AcksAll {
 				needed = topic.Config.MinInsyncReplicas
 			}
@@ -116,7 +118,8 @@ func (l *clusterLayout) unconsumedRecordsOf(number int, include func(replicas []
 
 // computePeakRates sets the peak record rate of each partition.
 func (l *clusterLayout) computePeakRates() {
-	produced, relayed := make([]float64, len(l.spec.Topics)), 0.0
+	produced := make([]float64, len(l.spec.Topics))
+	relayed := 0.0
 	for i := range l.spec.Producers {
 		p := &l.spec.Producers[i]
 		peak := float64(workload.NewCurve(p.Rate, l.loadCyclePeriod).MaxRate(0, sim.Time(l.loadCyclePeriod)))

@@ -54,7 +54,8 @@ func TestTopicWithoutConsumersPutsItsWholeLogAtRisk(t *testing.T) {
 	}
 	var x incident
 	x.outages = []flow.Outage{{Brokers: []kafka.BrokerID{1}, To: sim.Time(time.Hour)}}
-	got, want := l.lossExposureOf(&x).recordsOnLostReplicaSets, 110*maxUnflushedTime.Seconds()+10*3600
+	got := l.lossExposureOf(&x).recordsOnLostReplicaSets
+	want := 110*maxUnflushedTime.Seconds() + 10*3600
 	if got != want {
 		t.Errorf("%v records are at risk, want %v", got, want)
 	}

@@ -45,7 +45,9 @@ func (s *Study) simulateWithFaults(ctx context.Context, sampler *impact.Sampler,
 // flowModelWithFaults returns a flow model of the scenario with the given faults and duration.
 func (l *clusterLayout) flowModelWithFaults(faults []scenario.Fault, duration time.Duration) *flow.Model {
 	spec := *l.spec
-	spec.Faults, spec.Duration, spec.Warmup = faults, duration, 0
+	spec.Faults = faults
+	spec.Duration = duration
+	spec.Warmup = 0
 	return flow.NewWithKeyDistributionCache(&spec, l.partitionShareCache).WithHistory(l.oldestRecordAge(), l.spec.Duration)
 }
 
@@ -74,7 +76,8 @@ func (s *Study) samplerFor(x *incident) *impact.Sampler {
 // same length.
 func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if len(x.faults) == 0 {
-		x.metricImpacts, x.leavesReplicaUnaffected = make(metricValues, len(s.metrics.columns)), true
+		x.metricImpacts = make(metricValues, len(s.metrics.columns))
+		x.leavesReplicaUnaffected = true
 		return nil
 	}
 	s.extendRunForCatchUp(ctx, x)
@@ -91,7 +94,8 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if err != nil {
 		return err
 	}
-	x.metricImpacts, x.outages = s.metrics.excessOverBaseline(values, baseline), c.Outages
+	x.metricImpacts = s.metrics.excessOverBaseline(values, baseline)
+	x.outages = c.Outages
 	x.leavesReplicaUnaffected, x.lossExposure = s.layout.leavesReplicaUnaffected(x), s.layout.lossExposureOf(x)
 	return nil
 }

@@ -24,14 +24,16 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 		rate            float64
 	}
 	var producers []topicProducer
-	loads, positions := make([]float64, len(s.layout.spec.Topics)), make([]int, len(s.layout.spec.Topics))
+	loads := make([]float64, len(s.layout.spec.Topics))
+	positions := make([]int, len(s.layout.spec.Topics))
 	for i := range s.layout.spec.Producers {
 		p := &s.layout.spec.Producers[i]
 		rate := workload.NewCurve(p.Rate, s.layout.loadCyclePeriod).Integral(sim.Time(s.layout.loadCyclePeriod)) / s.layout.loadCyclePeriod.Seconds()
 		for _, topic := range p.TopicIndexes() {
 			share := rate / float64(len(p.TopicIndexes()))
 			producers = append(producers, topicProducer{topic, positions[topic], share})
-			loads[topic], positions[topic] = loads[topic]+share, positions[topic]+1
+			loads[topic] += share
+			positions[topic]++
 		}
 	}
 	slices.SortStableFunc(producers, func(a, b topicProducer) int { return cmp.Compare(b.rate, a.rate) })

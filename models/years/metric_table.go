@@ -172,7 +172,9 @@ func (t *metricTable) toObservations(run metricValues) []result.Observation {
 		base, labels := result.SplitMetricName(c.name)
 		switch {
 		case c.aggregation == aggregateRatioDeficit:
-			o.Value, o.Denominator, o.Numerator = 0, t.ratioDenominators[i], max(0, t.ratioDenominators[i]-run[i])
+			o.Value = 0
+			o.Denominator = t.ratioDenominators[i]
+			o.Numerator = max(0, t.ratioDenominators[i]-run[i])
 		case c.aggregation == aggregateFaultFree:
 			o.Value = c.fixedValue
 		case base == metricname.RecordsDelivered:

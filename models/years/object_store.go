@@ -66,8 +66,10 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 		return nil
 	}
 	const steps = 10_000 // The longest outages cause most of the loss.
-	k, quantile := s.layout.incidentClassOfFault(fault), downtimeQuantile(&s.layout.spec.Faults[fault].Process.Duration)
-	k.name, k.expectedCountPerRun = name, k.expectedCountPerRun*(to-from)
+	k := s.layout.incidentClassOfFault(fault)
+	quantile := downtimeQuantile(&s.layout.spec.Faults[fault].Process.Duration)
+	k.name = name
+	k.expectedCountPerRun = k.expectedCountPerRun * (to - from)
 	for n := range s.SamplesPerIncidentClass {
 		duration := meanOfStratum(func(p float64) float64 { return quantile(from + float64(p*(to-from))) }, n, steps)
 		k.simulatedIncidents = append(k.simulatedIncidents, s.sampleOutage(fault, n, min(duration, s.layout.spec.Duration)))
@@ -84,7 +86,8 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 // run, which FaultFreeDiskUsage has checked.
 func (s *Study) sampleOutage(fault, n int, duration time.Duration) incident {
 	x := s.layout.sampleSingleFailureIncident(fault, n, s.SamplesPerIncidentClass)
-	x.runIndex, x.faults[0].Duration = 0, duration
+	x.runIndex = 0
+	x.faults[0].Duration = duration
 	return x
 }
 

@@ -21,14 +21,16 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	if column < 0 {
 		return nil, nil //nolint:nilnil // nil means that there is no incident to replay
 	}
-	k, highest := -1, 0.0
+	k := -1
+	highest := 0.0
 	for i := range s.incidentClasses {
 		cost := s.impactPerIncident(&s.incidentClasses[i], s.metrics.measureOfColumn(column)).mean
 		if s.metrics.columns[column].aggregation != aggregateMax {
 			cost *= s.incidentClasses[i].expectedCountPerRun
 		}
 		if cost > highest {
-			k, highest = i, cost
+			k = i
+			highest = cost
 		}
 	}
 	if k < 0 {
@@ -59,10 +61,12 @@ func (k *incidentClass) describe(note string) string {
 // is positive and closest to the mean for that kind.
 func (s *Study) typicalIncident(k *incidentClass, column int) *incident {
 	mean := s.impactPerIncident(k, s.metrics.measureOfColumn(column)).mean
-	best, distance := 0, math.Inf(1)
+	best := 0
+	distance := math.Inf(1)
 	for i := range k.simulatedIncidents {
 		if cost := k.simulatedIncidents[i].metricImpacts[column]; cost > 0 && math.Abs(cost-mean) < distance {
-			best, distance = i, math.Abs(cost-mean)
+			best = i
+			distance = math.Abs(cost - mean)
 		}
 	}
 	return &k.simulatedIncidents[best]

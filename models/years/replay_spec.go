@@ -34,7 +34,8 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 	replay := *l.spec
 	var shortenedNote string
 	replay.Faults, replay.Duration, shortenedNote = compressFaultTimeline(x.faults)
-	replay.Warmup, replay.Objectives = replayWarmup/2, nil
+	replay.Warmup = replayWarmup / 2
+	replay.Objectives = nil
 	if len(replay.UnsupportedBy(scenario.BatchModel)) > 0 || slices.ContainsFunc(x.faults, isObjectStoreOutage) { // A shortened outage would fill no disk.
 		return nil, ""
 	}
@@ -56,7 +57,8 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 // loadFractionWithinWorkBudget returns the fraction of the load at which spec stays below maxReplayWork,
 // or 0 if no fraction is small enough.
 func loadFractionWithinWorkBudget(spec *scenario.Spec) float64 {
-	scaled, share := *spec, 1.0
+	scaled := *spec
+	share := 1.0
 	for ; share > minReplayLoadFraction; share /= 2 {
 		scaled.Producers = scaleLoad(spec.Producers, share)
 		if batch.EstimateWork(&scaled) < maxReplayWork {

@@ -82,7 +82,8 @@ func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 // DurabilitySummary returns the study's durability figures as one row of a sensitivity analysis,
 // labelled with name.
 func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
-	acked, all := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)), s.metrics.totalLostRecordsMeasure("")
+	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked))
+	all := s.metrics.totalLostRecordsMeasure("")
 	lossFrequency := s.frequencyOfImpact(acked)
 	return result.SensitivityCase{
 		Name: name, Acked: s.estimateNines(acked, s.metrics.faultFreeValueOf(metricname.RecordsAcked)),

@@ -23,7 +23,8 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
-			all[i].usesHighPrecisionSampler, all[i].metricImpacts = true, make(metricValues, len(s.metrics.columns))
+			all[i].usesHighPrecisionSampler = true
+			all[i].metricImpacts = make(metricValues, len(s.metrics.columns))
 			all[i].metricImpacts[s.metrics.indexOf(metricname.RecordsLostAcked)] = lost
 		}
 		return all

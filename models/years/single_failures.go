@@ -31,7 +31,8 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 	}
 	if s.BaseStudy != nil {
 		for i := range s.incidentClasses {
-			s.incidentClasses[i].simulatedIncidents, s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].simulatedIncidents, s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
+			s.incidentClasses[i].simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
+			s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
 		}
 	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass, false); err != nil {
 		return err
@@ -69,7 +70,8 @@ func (s *Study) sampleSingleFailures(ctx context.Context, description string, cl
 	}
 	for i := range classes {
 		k := &classes[i]
-		k.simulatedIncidents, all = all[:sampleCount:sampleCount], all[sampleCount:]
+		k.simulatedIncidents = all[:sampleCount:sampleCount]
+		all = all[sampleCount:]
 		k.cannotLoseAckedRecords = s.layout.allWritersUseAcksAll() && !slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
 	}
 	return nil

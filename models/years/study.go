@@ -161,7 +161,8 @@ func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass,
 	if s.BaseStudy != nil {
 		i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool { return o.name == k.name })
 		if i >= 0 {
-			k.simulatedIncidents, k.lossBound = s.BaseStudy.incidentClasses[i].simulatedIncidents, s.BaseStudy.incidentClasses[i].lossBound
+			k.simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
+			k.lossBound = s.BaseStudy.incidentClasses[i].lossBound
 			s.incidentClasses[at] = *k
 			return nil
 		}

@@ -57,7 +57,8 @@ func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
 		case k.alwaysLosesAckedRecords:
 			return meanWithConfidenceInterval{1, 1, 1}
 		}
-		share, n := float64(hits)/float64(len(k.simulatedIncidents)), s.independentSampleCount(k)
+		share := float64(hits) / float64(len(k.simulatedIncidents))
+		n := s.independentSampleCount(k)
 		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidenceLevel)
 		return meanWithConfidenceInterval{share, i.Low, i.High}
 	})
@@ -70,14 +71,17 @@ const confidenceLevel = 0.95
 // one-sided (the method of variance estimates recovery; Zou and Donner, Construction of confidence
 // limits about effect measures, Statistics in Medicine 27, 2008).
 func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) meanWithConfidenceInterval) meanWithConfidenceInterval {
-	total, below, above := baseline, 0.0, 0.0
+	total := baseline
+	below := 0.0
+	above := 0.0
 	for i := range classes {
 		k := &classes[i]
 		if k.expectedCountPerRun == 0 {
 			continue
 		}
 		e := impactOf(k)
-		value, frequencyError := k.expectedCountPerRun*e.mean, k.expectedCountPerRun*e.mean*k.frequencyRelativeError
+		value := k.expectedCountPerRun * e.mean
+		frequencyError := k.expectedCountPerRun * e.mean * k.frequencyRelativeError
 		total += value
 		below += square(value-k.expectedCountPerRun*e.low) + square(frequencyError)
 		above += square(k.expectedCountPerRun*e.high-value) + square(frequencyError)
@@ -128,7 +132,8 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 	for i := range groups {
 		n := 0.0
 		for at := i; at < len(values); at += len(groups) {
-			groups[i], n = groups[i]+values[at], n+1
+			groups[i] += values[at]
+			n++
 		}
 		groups[i] /= n
 	}
@@ -153,7 +158,9 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 // lost all replicas. For each partition that lost its leader, it adds
 // maxSecondsLostPerLeaderFailure seconds of traffic.
 func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
-	at, sum, lossSeconds := s.metrics.indexOf(metricname.LossBoundAcked+labels), 0.0, s.maxSecondsLostPerLeaderFailure()
+	at := s.metrics.indexOf(metricname.LossBoundAcked + labels)
+	sum := 0.0
+	lossSeconds := s.maxSecondsLostPerLeaderFailure()
 	for i := range k.simulatedIncidents {
 		x := &k.simulatedIncidents[i]
 		limit := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
@@ -169,7 +176,8 @@ func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) 
 // failure caused in any simulated single failure. The loss is expressed in seconds of the affected
 // partitions' traffic.
 func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
-	at, longest := s.metrics.indexOf(metricname.RecordsLostAcked), 0.0
+	at := s.metrics.indexOf(metricname.RecordsLostAcked)
+	longest := 0.0
 	for i := range s.singleFailureClassCount {
 		for _, x := range s.incidentClasses[i].simulatedIncidents {
 			if x.recordRateOfLostLeaders > 0 && x.recordsOnLostReplicaSets == 0 {

@@ -16,10 +16,12 @@ import (
 func TestConfidenceIntervalCoversTrueTotalImpact(t *testing.T) {
 	t.Parallel()
 	const commonFrequency, rareFrequency, sampleCount = 40, 3, 24
-	trueSum, covered := commonFrequency*10.0+rareFrequency*0.25*100, 0
+	trueSum := commonFrequency*10.0 + rareFrequency*0.25*100
+	covered := 0
 	for seed := range uint64(1000) {
 		draws := rng.New(seed, "costs", "test")
-		common, rare := make([]float64, sampleCount), make([]float64, sampleCount)
+		common := make([]float64, sampleCount)
+		rare := make([]float64, sampleCount)
 		for i := range sampleCount {
 			common[i] = 5 * (draws.Exp() + draws.Exp())
 			if draws.Bernoulli(0.25) {

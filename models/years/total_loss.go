@@ -51,7 +51,8 @@ type replicaSetOutage struct {
 func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 	groups := s.layout.replicaSetsByRackSharing()
 	var harmful, harmless []replicaSetLossSequence
-	relativeError, warning := 0.0, ""
+	relativeError := 0.0
+	warning := ""
 	for _, sets := range groups {
 		s.replicaSetCount += len(sets)
 		outages := s.outagesOfReplicaSets(sets)
@@ -160,7 +161,10 @@ func (l *clusterLayout) faultsOfLossSequence(path *replicaSetLossSequence, phase
 		o := &path.outages[b.OutageIndex]
 		for _, c := range o.Replicas {
 			f := l.spec.Faults[o.faultIndex]
-			f.Process, f.IsSampled, f.Kind, f.At = nil, true, o.kind, at+b.Start-path.OverlappingOutages[0].Start
+			f.Process = nil
+			f.IsSampled = true
+			f.Kind = o.kind
+			f.At = at + b.Start - path.OverlappingOutages[0].Start
 			f.Duration = max(time.Second, b.Duration-o.catchUpTime)
 			f.Target = l.brokerTarget(path.replicaSet[c])
 			faults = append(faults, f)
@@ -179,7 +183,8 @@ func (l *clusterLayout) replicaSetsByRackSharing() [][][]int {
 		i := slices.Index(keys, key)
 		if i < 0 {
 			i = len(keys)
-			keys, groups = append(keys, key), append(groups, nil)
+			keys = append(keys, key)
+			groups = append(groups, nil)
 		}
 		groups[i] = append(groups[i], set)
 	}
@@ -220,16 +225,20 @@ func (s *Study) outagesOfReplicaSets(sets [][]int) []replicaSetOutage {
 // They are exact for single-broker faults, and estimated from many draws for multi-broker faults.
 func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	f := &s.layout.spec.Faults[fault]
-	p, replicationFactor := f.Process, len(sets[0])
+	p := f.Process
+	replicationFactor := len(sets[0])
 	units := s.layout.possibleTargetsByFault[fault]
 	if len(units) == 0 {
 		return nil
 	}
 	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos() // The rate is per year of uptime, not per calendar year.
-	catchUp, quantile := s.meanCatchUpTime(fault), downtimeQuantile(&p.Duration)
+	catchUp := s.meanCatchUpTime(fault)
+	quantile := downtimeQuantile(&p.Duration)
 	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) replicaSetOutage {
 		o := replicaSetOutage{faultIndex: fault, kind: kind, catchUpTime: catchUp}
-		o.Replicas, o.RatePerYear, o.MeanDuration = replicas, rate, time.Duration(p.Duration.MeanDowntimeNanos())+catchUp
+		o.Replicas = replicas
+		o.RatePerYear = rate
+		o.MeanDuration = time.Duration(p.Duration.MeanDowntimeNanos()) + catchUp
 		if p.Duration.Distribution != scenario.ExponentialDistribution {
 			o.DrawDuration = func(draws *rng.Stream) time.Duration {
 				return max(1, time.Duration(quantile(draws.Float64InOpenInterval()))) + catchUp
@@ -283,7 +292,8 @@ func (l *clusterLayout) affectedReplicasByKind(faults []scenario.Fault, set []in
 // meanCatchUpTime returns how long replicas stay out of sync after their broker returns, averaged
 // over the single-failure samples of a fault.
 func (s *Study) meanCatchUpTime(fault int) time.Duration {
-	sum, n := time.Duration(0), 0
+	sum := time.Duration(0)
+	n := 0
 	for i := range s.incidentClasses {
 		if !slices.Equal(s.incidentClasses[i].faultIndexes, []int{fault}) {
 			continue
@@ -291,7 +301,8 @@ func (s *Study) meanCatchUpTime(fault int) time.Duration {
 		for _, x := range s.incidentClasses[i].simulatedIncidents {
 			for k, o := range x.outages {
 				if k < len(x.faults) {
-					sum, n = sum+max(0, outageDuration(o)-x.faults[k].Duration), n+1
+					sum += max(0, outageDuration(o)-x.faults[k].Duration)
+					n++
 				}
 			}
 		}

@@ -24,7 +24,9 @@ const minEffectiveSamples = 3.5
 // sampleWeightSummaryOf measures how evenly the simulated incidents contribute to the expected
 // value of the measure q, such as lost records.
 func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
-	w, all, squares := sampleWeightSummary{}, 0.0, 0.0
+	w := sampleWeightSummary{}
+	all := 0.0
+	squares := 0.0
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
 		if k.expectedCountPerRun == 0 || k.cannotLoseAckedRecords && q.isOnlyAckedLoss {
@@ -33,13 +35,16 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 		w.sampleCount += len(k.simulatedIncidents)
 		for _, x := range k.simulatedIncidents {
 			cost := k.expectedCountPerRun / float64(len(k.simulatedIncidents)) * max(0, q.valueOf(x.metricImpacts))
-			all, squares, w.largestIncidentShare = all+cost, squares+square(cost), max(w.largestIncidentShare, cost)
+			all += cost
+			squares += square(cost)
+			w.largestIncidentShare = max(w.largestIncidentShare, cost)
 		}
 	}
 	if all == 0 {
 		return sampleWeightSummary{sampleCount: w.sampleCount}
 	}
-	w.effectiveSampleSize, w.largestIncidentShare = all*all/squares, w.largestIncidentShare/all
+	w.effectiveSampleSize = all * all / squares
+	w.largestIncidentShare = w.largestIncidentShare / all
 	return w
 }
 

@@ -17,7 +17,8 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 	study := func(largest float64) *Study {
 		k := incidentClass{name: "a broker dies", expectedCountPerRun: 10, simulatedIncidents: make([]incident, 12)}
 		for i := range k.simulatedIncidents {
-			k.simulatedIncidents[i].metricImpacts, k.simulatedIncidents[i].usesHighPrecisionSampler = metricValues{10}, true
+			k.simulatedIncidents[i].metricImpacts = metricValues{10}
+			k.simulatedIncidents[i].usesHighPrecisionSampler = true
 		}
 		k.simulatedIncidents[7].metricImpacts = metricValues{largest}
 		return &Study{metrics: metricTable{
@@ -34,7 +35,8 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		t.Fatalf("got the warnings %q, want one about the samples", warnings)
 	}
 	messages.Check(t, "one of 12 dominates", warnings[0].Text)
-	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts, skewed.incidentClasses[0].frequencyWarning = metricValues{10}, "a frequency warning"
+	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts = metricValues{10}
+	skewed.incidentClasses[0].frequencyWarning = "a frequency warning"
 	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0].Text, skewed.incidentClasses[0].frequencyWarning) {
 		t.Errorf("how often they come is not doubted: %q", warnings)
 	}

@@ -14,7 +14,8 @@ const maxClientsListed = 4
 // Describe returns a sentence for the summary that states which clients go down when a zone or a
 // region is lost. It returns "" if no client has zones or a location, or if the scenario loses neither.
 func Describe(spec *scenario.Spec) string {
-	zone, region := describeLostZone(spec), describeLostRegion(spec)
+	zone := describeLostZone(spec)
+	region := describeLostRegion(spec)
 	if zone != "" && region != "" {
 		return zone + "; " + region
 	}
@@ -22,7 +23,8 @@ func Describe(spec *scenario.Spec) string {
 }
 
 func describeLostZone(spec *scenario.Spec) string {
-	producers, groups := describeLostProducers(spec), describeLostGroups(spec)
+	producers := describeLostProducers(spec)
+	groups := describeLostGroups(spec)
 	lost := slices.Concat(groups, producers)
 	if len(lost) == 0 {
 		return describeSurvival(spec)
@@ -67,7 +69,8 @@ func describeLostProducers(spec *scenario.Spec) (all []string) {
 
 func describeLostGroups(spec *scenario.Spec) (all []string) {
 	for i := range spec.Groups {
-		g, noun := &spec.Groups[i], "member"
+		g := &spec.Groups[i]
+		noun := "member"
 		if g.Concurrency > 1 {
 			noun = "pod"
 		}

@@ -33,7 +33,8 @@ func MovesWithFailover(spec *scenario.Spec, p *scenario.Producer) bool {
 // down with its region: after the timeout of its standby, or at an evacuation. It returns Forever if
 // none do. The fault must have been drawn.
 func TakeoverTime(spec *scenario.Spec, f *scenario.Fault, p *scenario.Producer) time.Duration {
-	at, cluster := scenario.Forever, spec.Topics[p.Topic].Cluster
+	at := scenario.Forever
+	cluster := spec.Topics[p.Topic].Cluster
 	if !LosesRegion(spec, f, p.Location) || p.Location.Cluster != cluster { // Only the failure of its primary cluster reroutes a producer.
 		return at
 	}

@@ -56,7 +56,8 @@ func outagesOf(spec *scenario.Spec, location *scenario.Location, cluster int, zo
 	effective := outages[:0]
 	for _, o := range outages {
 		if o.From >= downUntil[o.Zone] {
-			effective, downUntil[o.Zone] = append(effective, o), o.To
+			effective = append(effective, o)
+			downUntil[o.Zone] = o.To
 		}
 	}
 	return effective

@@ -194,7 +194,8 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateIncident(t, model, mustReadRules(t, text).Evaluate)
 		for i, a := range result.MergeAlertsByName(set.Alerts) {
-			c, after := cases[i], a.Times[0]
+			c := cases[i]
+			after := a.Times[0]
 			if math.IsNaN(after) != math.IsNaN(c.minSeconds) || after < c.minSeconds || after > c.maxSeconds+15 || a.False > 0 || a.Unknown != nil {
 				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", model, c.rule, after, a.False, a.Unknown, c.minSeconds, c.maxSeconds+15)
 			}

@@ -31,7 +31,8 @@ type firingClassifier struct {
 // simulates the repeat only if the original run has both a fault and an active or fired alert.
 func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingClassifier, error) {
 	c := &firingClassifier{faultPeriods: e.exposition.DegradedPeriods(), firedWithoutFaults: map[string]bool{}, fireTimeWithoutFaults: map[string]time.Duration{}}
-	c.problemMatcher, c.problemWithoutFaults = newProblemMatcher(e), map[string]string{}
+	c.problemMatcher = newProblemMatcher(e)
+	c.problemWithoutFaults = map[string]string{}
 	active := map[string]bool{} // set of the names of rules that have a pending alert or have fired
 	for _, ev := range e.evaluators {
 		if len(ev.activeAlerts) > 0 || slices.ContainsFunc(ev.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 }) {
@@ -116,7 +117,8 @@ func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fire
 	if c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedTimeAtEval(fires)+interval {
 		return result.FiresWithoutFault
 	}
-	cause, observed := result.FiredWhileHealthy, ev.elapsedTimeAtEval(pending)-ev.queryOffset
+	cause := result.FiredWhileHealthy
+	observed := ev.elapsedTimeAtEval(pending) - ev.queryOffset
 	for _, b := range c.faultPeriods {
 		switch {
 		case observed >= b.From && observed <= b.To+interval:

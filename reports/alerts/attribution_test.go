@@ -50,7 +50,8 @@ func simulateWithRules(tb testing.TB, text, model string, rules *Rules, cache *m
 	if err != nil {
 		tb.Fatal(err, "\n", text)
 	}
-	x.spec, x.set = spec, set
+	x.spec = spec
+	x.set = set
 	return x
 }
 
@@ -198,12 +199,15 @@ func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firingEvent)
 func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	cache, satisfied, withFalseAlarm := &models.Cache{}, 0, 0
+	cache := &models.Cache{}
+	satisfied := 0
+	withFalseAlarm := 0
 	for seed := range uint64(effort.ByTestMode(4, 12, 200)) {
 		scenarioText, faults, text := generateScenarioAndRules(seed + 1)
 		model, rules := []string{"batch", "flow"}[seed%2], mustReadRules(t, text)
 		x := simulateWithRules(t, scenarioText+faults, model, rules, cache)
-		with, without := allFirings(t, rules, x.run), allFirings(t, rules, simulateWithRules(t, scenarioText, model, rules, cache).run)
+		with := allFirings(t, rules, x.run)
+		without := allFirings(t, rules, simulateWithRules(t, scenarioText, model, rules, cache).run)
 		isFalse := func(f firingEvent) bool {
 			return slices.ContainsFunc(without, func(g firingEvent) bool { return cmp.Equal(f.labels, g.labels) })
 		}

@@ -128,7 +128,8 @@ func (r *Rules) markDependencies(sources []*upstreamRules) {
 	}
 	for _, f := range sources {
 		for _, w := range f.rules {
-			w.isReadByRules, f.maxRuleIndex = true, max(f.maxRuleIndex, w.index)
+			w.isReadByRules = true
+			f.maxRuleIndex = max(f.maxRuleIndex, w.index)
 		}
 	}
 	r.needsLockstepEvaluation = slices.ContainsFunc(r.orderedRules, func(x *rule) bool {

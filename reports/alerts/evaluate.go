@@ -60,7 +60,8 @@ type ruleEvaluator struct {
 func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
 	e := &ruleSetEvaluation{Rules: r, queryEngine: newQueryEngine(s), upstreamInputChecks: map[*upstreamRules]*upstreamInputCheck{}, similarSeriesBySelector: map[string][]string{}}
 	s.recordingRulesByMetric = r.recordingRules.rulesByName
-	defaultLabels, objectiveLabels := scrape.ResourceLabelNames(s.exposition.Spec), map[string][]string{}
+	defaultLabels := scrape.ResourceLabelNames(s.exposition.Spec)
+	objectiveLabels := map[string][]string{}
 	for _, o := range s.exposition.Spec.Objectives {
 		for i := 0; o.Alert != nil && i < len(o.Alert.Labels); i++ {
 			name := o.Alert.Labels[i].Name

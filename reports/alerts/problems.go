@@ -45,7 +45,8 @@ const (
 func findProblems(run *scrape.Run) []clusterProblem {
 	all := findDiskProblems(run)
 	for g := range run.Groups {
-		limit, text := maxAcceptableLagSeconds(run, g), "group "+run.Spec.Groups[g].Name+" fell behind"
+		limit := maxAcceptableLagSeconds(run, g)
+		text := "group " + run.Spec.Groups[g].Name + " fell behind"
 		for k := 1; k < run.ScrapeCount; k++ {
 			from := k
 			for k < run.ScrapeCount && run.Groups[g].LagSeconds.At(k) > limit {
@@ -163,7 +164,8 @@ func newProblemMatcher(e *ruleSetEvaluation) *problemMatcher {
 // alert was pending or firing during the evaluations from..to.
 func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, to int) string {
 	for _, t := range m.problems {
-		s, reports := m.componentsMonitoredBy(ev.rule), false
+		s := m.componentsMonitoredBy(ev.rule)
+		reports := false
 		switch t.kind {
 		case diskFull: // A disk alert reports a full disk at any time. Other alerts do so only once the disk is full.
 			reports = s.includesDisks || (s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From
@@ -201,12 +203,14 @@ func (m *problemMatcher) componentsMonitoredBy(r *rule) *monitoredComponents {
 }
 
 func (m *problemMatcher) addSelectorComponents(s *monitoredComponents, v *parser.VectorSelector) {
-	e, name := m.evaluation, strings.ToLower(v.Name)
+	e := m.evaluation
+	name := strings.ToLower(v.Name)
 	switch writers := e.upstreamBySelector[v].rules; {
 	case len(writers) > 0:
 		for _, r := range writers {
 			source := m.componentsMonitoredBy(r)
-			s.includesDisks, s.includesOtherClusterMetrics = s.includesDisks || source.includesDisks, s.includesOtherClusterMetrics || source.includesOtherClusterMetrics
+			s.includesDisks = s.includesDisks || source.includesDisks
+			s.includesOtherClusterMetrics = s.includesOtherClusterMetrics || source.includesOtherClusterMetrics
 			s.addConsumerGroups(e.exposition.Spec, v, func(g int) bool { return source.consumerGroups[g] })
 		}
 	case len(e.findSeries(v.LabelMatchers)) == 0:

@@ -73,7 +73,8 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 		if err := render.WriteTerminal(&out, x.set, render.TerminalOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		text, sentences := strings.Join(strings.Fields(out.String()), " "), 0
+		text := strings.Join(strings.Fields(out.String()), " ")
+		sentences := 0
 		for _, problem := range slices.Compact(slices.Sorted(maps.Values(got))) {
 			sentences += strings.Count(text, problem)
 		}
@@ -88,7 +89,8 @@ func TestAlertOnOverloadedBrokersIsNotFalseAlarm(t *testing.T) {
 	run := simulateIncidentScrapes(t)
 	spec := *run.Spec
 	spec.Faults = nil
-	run.Spec, run.HasOverloadedBroker = &spec, true
+	run.Spec = &spec
+	run.HasOverloadedBroker = true
 	all, err := mustReadRules(t, `groups: [{name: g, rules: [{alert: ISR, expr: sum(kafka_cluster_partition_underreplicated) > 0}]}]`).Evaluate(t.Context(), run)
 	if err != nil {
 		t.Fatal(err)

@@ -41,12 +41,15 @@ func newQuery(text string) (*query, error) {
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		switch n := node.(type) {
 		case *parser.VectorSelector:
-			q.selectors, q.maxLookback = append(q.selectors, n), q.maxLookback+n.OriginalOffset
-			q.isTimeDependent, q.usesStartOrEndModifier = q.isTimeDependent || n.OriginalOffset < 0 || n.Timestamp != nil, q.usesStartOrEndModifier || n.StartOrEnd != 0
+			q.selectors = append(q.selectors, n)
+			q.maxLookback += n.OriginalOffset
+			q.isTimeDependent = q.isTimeDependent || n.OriginalOffset < 0 || n.Timestamp != nil
+			q.usesStartOrEndModifier = q.usesStartOrEndModifier || n.StartOrEnd != 0
 		case *parser.MatrixSelector:
 			q.maxLookback += n.Range
 		case *parser.SubqueryExpr:
-			q.isTimeDependent, q.usesStartOrEndModifier = true, q.usesStartOrEndModifier || n.StartOrEnd != 0
+			q.isTimeDependent = true
+			q.usesStartOrEndModifier = q.usesStartOrEndModifier || n.StartOrEnd != 0
 		case *parser.Call:
 			q.isTimeDependent = q.isTimeDependent || slices.Contains(timeFuncs, n.Func.Name)
 		}
@@ -96,7 +99,8 @@ func (qe *queryEngine) clearCache() {
 	for _, q := range qe.openQueries {
 		q.Close()
 	}
-	qe.openQueries, qe.cachedSampleCount = qe.openQueries[:0], 0
+	qe.openQueries = qe.openQueries[:0]
+	qe.cachedSampleCount = 0
 	if len(qe.resultCache) > 0 {
 		qe.resultCache = map[queryKey]promql.Matrix{} // Allocate a new map, because the cost of clear grows with the map's peak size.
 	}
@@ -147,7 +151,8 @@ func (qe *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, fro
 // hasConstantInputs reports whether all series that a query reads are constant during the
 // evaluations from..to−1.
 func (qe *queryEngine) hasConstantInputs(q *query, g timeGrid, from, to int) bool {
-	first, last := qe.scrapeTimes.indexAtOrAfter(g.timeAt(from)-q.maxLookback.Milliseconds())-1, qe.scrapeTimes.indexAtOrAfter(g.timeAt(to-1))
+	first := qe.scrapeTimes.indexAtOrAfter(g.timeAt(from)-q.maxLookback.Milliseconds()) - 1
+	last := qe.scrapeTimes.indexAtOrAfter(g.timeAt(to - 1))
 	if q.isTimeDependent || g.stepMillis%qe.scrapeTimes.stepMillis != 0 || first < qe.firstScrapeIndex {
 		return false
 	}
@@ -179,11 +184,13 @@ func (a queryResult) forEachEval(g timeGrid, from, to int, do func(k int, presen
 	var values []float64
 	for k := from; k < to; k++ {
 		if k == from || !a.isConstant {
-			present, values = present[:0], values[:0]
+			present = present[:0]
+			values = values[:0]
 			for i := range a.Matrix {
 				if points := a.Matrix[i].Floats; next[i] < len(points) && points[next[i]].T == g.timeAt(k) {
 					if v := points[next[i]].F; a.passesThreshold == nil || a.passesThreshold(v) {
-						present, values = append(present, i), append(values, v)
+						present = append(present, i)
+						values = append(values, v)
 					}
 					next[i]++
 				}

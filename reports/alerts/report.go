@@ -43,7 +43,9 @@ func (e *ruleSetEvaluation) buildAlerts(ctx context.Context, t *firingClassifier
 		}
 		for _, x := range ev.alertGroups {
 			a := rule
-			a.Stream, a.Times, a.Due = x.name, []float64{math.NaN()}, []float64{math.NaN()}
+			a.Stream = x.name
+			a.Times = []float64{math.NaN()}
+			a.Due = []float64{math.NaN()}
 			ev.reportFirings(ctx, &a, x, t)
 			ev.reportPendingAlert(&a, pending[x], t)
 			a.Labels = maps.Clone(a.Labels)
@@ -67,7 +69,9 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 		return
 	}
 	first, _ := ev.exposition.FirstFaultTime()
-	shown, falseUntil := s.firingPeriods[0], -2 // falseUntil is the index of the last rule evaluation already counted as part of a false alarm.
+	// falseUntil is the index of the last rule evaluation already counted as part of a false alarm.
+	shown := s.firingPeriods[0]
+	falseUntil := -2
 	for _, x := range s.firingPeriods {
 		cause, problem := t.classify(ev, x)
 		if !slices.ContainsFunc(a.Instances, func(i result.AlertInstance) bool { return i.Cause == cause }) {
@@ -85,10 +89,12 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 				falseUntil = x.lastEval
 			}
 		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
-			a.Times[0], shown = (ev.elapsedTimeAtEval(x.firstEval) - first).Seconds(), x
+			a.Times[0] = (ev.elapsedTimeAtEval(x.firstEval) - first).Seconds()
+			shown = x
 		}
 	}
-	a.Fired, a.Labels = 1, s.commonLabels
+	a.Fired = 1
+	a.Labels = s.commonLabels
 	a.Annotations = ev.expandAnnotations(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: ev.evalTimes.timeAt(shown.firstEval), F: shown.value})
 }
 
@@ -151,7 +157,8 @@ func (s *ruleInputCheck) selectorLacksSeries(v *parser.VectorSelector) bool {
 	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.MetricFamily) bool { return f.HasConsumerGroupLabel })
 	if f := s.upstreamBySelector[v]; len(f.rules) > 0 {
 		source := s.checkUpstreamInputs(f)
-		s.readsConsumerGroupMetrics, s.errorText = s.readsConsumerGroupMetrics || source.readsConsumerGroupMetrics, cmp.Or(s.errorText, source.errorText)
+		s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || source.readsConsumerGroupMetrics
+		s.errorText = cmp.Or(s.errorText, source.errorText)
 		s.addUnmatchedSelectors(source.unmatchedSelectors...)
 		if !source.hasRequiredSeries || !source.hasRecordedSeries {
 			return !source.hasRequiredSeries // Do not list this selector as unmatched: the recording rules' missing inputs were added above.
@@ -189,7 +196,8 @@ func (e *ruleSetEvaluation) checkUpstreamInputs(f *upstreamRules) *upstreamInput
 			source.hasRequiredSeries = true
 			continue
 		}
-		source.errorText, source.hasRecordedSeries = cmp.Or(source.errorText, ev.errorText), source.hasRecordedSeries || len(ev.outputWriter.allSeries) > 0
+		source.errorText = cmp.Or(source.errorText, ev.errorText)
+		source.hasRecordedSeries = source.hasRecordedSeries || len(ev.outputWriter.allSeries) > 0
 		source.hasRequiredSeries = !source.lacksSeries(ev.expr) || source.hasRequiredSeries
 	}
 	e.upstreamInputChecks[f] = source

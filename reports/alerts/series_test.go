@@ -37,7 +37,8 @@ func checkSeries(t *testing.T, modelNames []string, scenario string, expectation
 		check := func(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
 			values, err := MaxValuePerScrape(ctx, run, expressions)
 			for i, x := range expectations[:len(values)] {
-				from, to := max(run.FirstScrapeAtOrAfter(time.Duration(x.fromSeconds)*time.Second), 1), min(run.FirstScrapeAtOrAfter(time.Duration(x.toSeconds)*time.Second), run.ScrapeCount)
+				from := max(run.FirstScrapeAtOrAfter(time.Duration(x.fromSeconds)*time.Second), 1)
+				to := min(run.FirstScrapeAtOrAfter(time.Duration(x.toSeconds)*time.Second), run.ScrapeCount)
 				got := values[i][from-1 : to-1] // Subtract 1 from the scrape numbers, because values[i] starts at scrape 1.
 				if len(got) == 0 || slices.ContainsFunc(got, func(v float64) bool { return v != x.want && (!math.IsNaN(v) || !math.IsNaN(x.want)) }) {
 					t.Errorf("%s model: %s from %d s to %d s is %v, want %v", model, x.expr, x.fromSeconds, x.toSeconds, got, x.want)

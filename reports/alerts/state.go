@@ -79,18 +79,22 @@ func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matri
 		if found[i].lastSeenEval == k+1 {
 			return errDuplicateLabels
 		}
-		found[i].lastSeenEval, found[i].sample = k+1, sample
+		found[i].lastSeenEval = k + 1
+		found[i].sample = sample
 	}
 	for _, a := range found {
 		a.firstMissedEval = 0
 		if !a.active {
-			a.active, a.activeSinceEval, ev.activeAlerts = true, k, append(ev.activeAlerts, a)
+			a.active = true
+			a.activeSinceEval = k
+			ev.activeAlerts = append(ev.activeAlerts, a)
 		}
 	}
 	ev.activeAlerts = slices.DeleteFunc(ev.activeAlerts, func(a *alert) bool { return ev.tryResolve(a, k) })
 	if n := len(ev.activeAlerts); ev.maxSeriesOrAlerts > 0 && n > ev.maxSeriesOrAlerts {
 		for _, a := range ev.activeAlerts {
-			a.active, a.firing = false, false
+			a.active = false
+			a.firing = false
 		}
 		ev.activeAlerts = nil
 		return fmt.Errorf("%d alerts exceed the rule group's limit of %d", n, ev.maxSeriesOrAlerts)
@@ -116,7 +120,8 @@ func (ev *ruleEvaluator) tryResolve(a *alert, k int) bool {
 		a.firstMissedEval = k + 1
 	}
 	if !a.firing || ev.timeBetweenEvals(a.firstMissedEval-1, k) >= ev.KeepFiringFor {
-		a.active, a.firing = false, false
+		a.active = false
+		a.firing = false
 	}
 	return !a.active
 }
@@ -124,7 +129,8 @@ func (ev *ruleEvaluator) tryResolve(a *alert, k int) bool {
 // updateActiveAlert sets an active alert to pending or firing at evaluation k. If the alert is
 // firing, it starts or extends the alert's firing period.
 func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
-	alertState, s := "pending", a.alertGroup
+	alertState := "pending"
+	s := a.alertGroup
 	if ev.timeBetweenEvals(a.activeSinceEval, k) >= ev.For {
 		if !a.firing {
 			a.firing = true
@@ -135,7 +141,8 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 			s.firingPeriods = append(s.firingPeriods, firingPeriod{alert: a, pendingSinceEval: a.activeSinceEval, firstEval: k, value: a.sample.F})
 			a.firingPeriodNumber = len(s.firingPeriods)
 		}
-		alertState, s.firingPeriods[a.firingPeriodNumber-1].lastEval = "firing", k
+		alertState = "firing"
+		s.firingPeriods[a.firingPeriodNumber-1].lastEval = k
 	}
 	if ev.outputWriter != nil {
 		ev.outputWriter.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsMetricName).Set("alertstate", alertState).Labels(), k, 1)
@@ -161,7 +168,8 @@ func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *
 	all := b.Set(model.AlertNameLabel, ev.Alert).Labels()
 	key := string(all.Bytes(nil))
 	if ev.alertsByLabels == nil {
-		ev.alertsByLabels, ev.alertGroupsByName = map[string]*alert{}, map[string]*alertGroup{}
+		ev.alertsByLabels = map[string]*alert{}
+		ev.alertGroupsByName = map[string]*alertGroup{}
 	}
 	if ev.alertsByLabels[key] == nil {
 		ev.alertsByLabels[key] = &alert{labels: all, crossRunID: key, alertGroup: ev.alertGroupOf(all)}

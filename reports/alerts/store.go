@@ -52,9 +52,11 @@ func (c *valueCache) at(l *scrape.TimeSeries, k int) float64 {
 	case k >= c.firstIndex && k < c.endIndex:
 		return *v
 	case k == c.endIndex:
-		c.firstIndex, c.endIndex = max(c.firstIndex, k+1-len(c.values)), k+1
+		c.firstIndex = max(c.firstIndex, k+1-len(c.values))
+		c.endIndex = k + 1
 	default:
-		c.firstIndex, c.endIndex = k, k+1
+		c.firstIndex = k
+		c.endIndex = k + 1
 	}
 	*v = l.At(k)
 	return *v
@@ -260,7 +262,8 @@ func (s *seriesSet) Next() bool {
 	if len(s.remaining) == 0 {
 		return false
 	}
-	s.current, s.remaining = s.remaining[0], s.remaining[1:]
+	s.current = s.remaining[0]
+	s.remaining = s.remaining[1:]
 	return true
 }
 
@@ -282,10 +285,13 @@ func (w *seriesWriter) write(l labels.Labels, k int, v float64) {
 	s := w.seriesByLabels[key]
 	if s == nil {
 		s = &series{labels: l, timeGrid: w.timeGrid, firstIndex: k, endIndex: k}
-		w.seriesByLabels[key], w.allSeries, w.store.ruleOutputSeries = s, append(w.allSeries, s), append(w.store.ruleOutputSeries, s)
+		w.seriesByLabels[key] = s
+		w.allSeries = append(w.allSeries, s)
+		w.store.ruleOutputSeries = append(w.store.ruleOutputSeries, s)
 		l.Range(func(x labels.Label) { w.store.postings[x] = append(w.store.postings[x], s) })
 	}
-	s.ruleOutputValues, s.endIndex = append(s.ruleOutputValues, v), k+1
+	s.ruleOutputValues = append(s.ruleOutputValues, v)
+	s.endIndex = k + 1
 }
 
 // finishEval ends evaluation k and marks the series that it did not write as stale.

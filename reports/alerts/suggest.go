@@ -45,7 +45,8 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 		names = append(names, f.Name)
 	}
 	var all []suggestion
-	wanted, seen := trigrams(trim(name)), map[string]bool{}
+	wanted := trigrams(trim(name))
+	seen := map[string]bool{}
 	for _, other := range names {
 		if key := trim(other); !seen[key] {
 			seen[key], all = true, append(all, suggestion{other, trigramSimilarity(wanted, trigrams(key))})
@@ -57,7 +58,8 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 			break
 		}
 		if len(e.findSeries([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
-			found, threshold = append(found, s.text), max(threshold, s.similarity-margin)
+			found = append(found, s.text)
+			threshold = max(threshold, s.similarity-margin)
 		}
 	}
 	return found
@@ -67,21 +69,24 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 // the matchers use.
 func seriesWithSimilarLabels(all []*series, matchers []*labels.Matcher) (found []string) {
 	var candidates []suggestion
-	fewest, seen := len(matchers), map[string]bool{}
+	fewest := len(matchers)
+	seen := map[string]bool{}
 	for _, s := range all {
 		failed := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Matches(s.labels.Get(m.Name)) })
 		if len(failed) > fewest {
 			continue
 		}
 		if len(failed) < fewest {
-			fewest, candidates = len(failed), nil
+			fewest = len(failed)
+			candidates = nil
 		}
 		if text := describeSeries(s.labels, matchers); !seen[text] {
 			score := 0.0
 			for _, m := range failed {
 				score += trigramSimilarity(trigrams(m.Value), trigrams(s.labels.Get(closestLabelName(s.labels, m))))
 			}
-			seen[text], candidates = true, append(candidates, suggestion{text, score})
+			seen[text] = true
+			candidates = append(candidates, suggestion{text, score})
 		}
 	}
 	for _, s := range sortBySimilarity(candidates)[:min(len(candidates), maxSuggestionsPerSelector)] {

@@ -92,9 +92,11 @@ func (r *Report) isAccepted(f *Finding, environment string) bool {
 // split separates the accepted findings from the others. If an entry accepts only some subjects of a
 // finding, the finding remains for the other subjects.
 func (a *acceptor) split(findings []Finding) (remaining []Finding, accepted []AcceptedFinding) {
-	remaining, accepted = []Finding{}, []AcceptedFinding{}
+	remaining = []Finding{}
+	accepted = []AcceptedFinding{}
 	for _, f := range findings {
-		comments, isAccepted := a.commentsAt(f.Location()), false
+		comments := a.commentsAt(f.Location())
+		isAccepted := false
 		for _, e := range slices.Concat(comments, a.entries) {
 			if isAccepted || !covers(&e, &f) {
 				continue
@@ -124,7 +126,8 @@ func (a *acceptor) withoutAccepted(notes []inventory.Note, t *Target) []inventor
 			return false
 		}
 		f := Finding{Severity: Warning, Rule: "offset-store", File: n.File, Line: n.Line, Subjects: []string{}, Environment: t.Name}
-		f.statement, f.Title = n.Text, format.Capitalize(n.Text)
+		f.statement = n.Text
+		f.Title = format.Capitalize(n.Text)
 		if t.Kind != environment.Production {
 			f.Severity = Info
 		}

@@ -193,7 +193,9 @@ func newReport() *Report {
 // report returns what the rules have found, without a simulation.
 func (in *inspector) report() *Report {
 	r := newReport()
-	r.Findings, r.Undecided, r.guessedLines = in.findings, in.undecided, in.guessedLines
+	r.Findings = in.findings
+	r.Undecided = in.undecided
+	r.guessedLines = in.guessedLines
 	for _, n := range in.Notes {
 		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall && n.Kind != diag.ClientIncompatible { // Findings cover these.
 			r.Notes = append(r.Notes, n.String())
@@ -213,7 +215,8 @@ func (r *Report) addUnread(notes []inventory.Note, isProduction bool) {
 			u.Reason = "line " + strconv.Itoa(n.Line) + ": " + u.Reason
 		}
 		if !r.isUnreadListed[u] {
-			r.isUnreadListed[u], u.IsProduction = true, isProduction
+			r.isUnreadListed[u] = true
+			u.IsProduction = isProduction
 			r.Unread = append(r.Unread, u)
 		}
 	}
@@ -321,7 +324,9 @@ func otherFixes(findings []*Finding) []string {
 // Groups merges the findings that have the same cause or the same line. The evidence of a group is that of its first
 // finding. A finding outside production is left out if production has it too.
 func (r *Report) Groups() (groups []Group) {
-	byWording, byKey, production := map[wording]int{}, map[findingKey]int{}, r.ProductionEnvironments()
+	byWording := map[wording]int{}
+	byKey := map[findingKey]int{}
+	production := r.ProductionEnvironments()
 	var merged []Finding
 	sameAs := map[string][]string{}
 	for i := range r.Environments {
@@ -336,11 +341,13 @@ func (r *Report) Groups() (groups []Group) {
 		isRepeated = isRepeated && (f.Environment != groups[k].Findings[0].Environment)
 		if !isRepeated {
 			if _, isKnown := byWording[w]; !isKnown {
-				byWording[w], groups = len(groups), append(groups, Group{IsProduction: w.isProduction})
+				byWording[w] = len(groups)
+				groups = append(groups, Group{IsProduction: w.isProduction})
 				merged = append(merged, Finding{noun: f.noun, statement: f.statement})
 			}
 			k = byWording[w]
-			byKey[key], groups[k].Findings = k, append(groups[k].Findings, f)
+			byKey[key] = k
+			groups[k].Findings = append(groups[k].Findings, f)
 		}
 		if groups[k].IsProduction == w.isProduction {
 			groups[k].Environments = append(append(groups[k].Environments, f.Environment), sameAs[f.Environment]...)
@@ -387,7 +394,8 @@ func (f *Finding) title() string {
 	if f.noun == "" {
 		return f.statement
 	}
-	subject, verb := format.Names(f.noun, f.Subjects), "has"
+	subject := format.Names(f.noun, f.Subjects)
+	verb := "has"
 	if f.noun == "group" {
 		subject = nameGroups(f.Subjects)
 	}

@@ -177,10 +177,13 @@ func simulateNothing(context.Context, string, *scenario.Spec) (*result.Set, erro
 
 func formatReport(t *testing.T, r *Report, d *datadriven.TestData) string {
 	t.Helper()
-	lines, rule := []string{r.Verdict}, ""
+	lines := []string{r.Verdict}
+	rule := ""
 	d.MaybeScanArgs(t, "rule", &rule)
 	if rule != "" {
-		r.Findings, r.Undecided, r.Notes = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Rule != rule }), nil, nil
+		r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Rule != rule })
+		r.Undecided = nil
+		r.Notes = nil
 		lines = nil
 	}
 	for i := range r.Findings {
@@ -252,7 +255,8 @@ consumers: [{group: g, topics: [one], members: 2, processing: 1 ms, %[1]s}]
 		for _, version := range append(library.ReleasesWithNewDefaults(), kafkaconfig.LibraryVersion{}, kafkaconfig.LibraryVersion{0, 1}) {
 			t.Run(fmt.Sprint(library.Name(), version), func(t *testing.T) {
 				t.Parallel()
-				setup, config := &Setup{}, "acks: 1"
+				setup := &Setup{}
+				config := "acks: 1"
 				if library.Catalog(kafkaconfig.ProducerScope, version).IsModelled("retries") {
 					config += ", retries: 0"
 				}

@@ -20,7 +20,8 @@ const processingAssumption = "Hardware and processing times that the files do no
 // Run audits all environments. Only production is simulated, and nothing is if simulate is nil. The table of
 // failures and the assumptions are those of the first environment.
 func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) {
-	r, a := newReport(), p.newAcceptor()
+	r := newReport()
+	a := p.newAcceptor()
 	reports, err := p.auditTargets(ctx, simulate, a)
 	if err != nil {
 		return nil, err
@@ -31,7 +32,9 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 		e := t.describe()
 		r.Environments = append(r.Environments, e)
 		if i == 0 {
-			r.Summary, r.Failures, r.Assumptions = e.Summary, own.Failures, own.Assumptions
+			r.Summary = e.Summary
+			r.Failures = own.Failures
+			r.Assumptions = own.Assumptions
 		}
 		own.sortFindings()
 		for k := range own.Findings {
@@ -49,7 +52,9 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 		}
 	}
 	production := len(r.ProductionEnvironments())
-	r.Undecided, r.Notes, r.ActionNotes = undecided.list(production), notes.list(production), actionNotes.list(production)
+	r.Undecided = undecided.list(production)
+	r.Notes = notes.list(production)
+	r.ActionNotes = actionNotes.list(production)
 	first := p.Targets[0]
 	if production == 0 {
 		r.Undecided = []string{"No environment is production. If " + first.Name + " is, add --environment " + result.ShellQuote(first.Name) + "."}

@@ -110,7 +110,9 @@ func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 }
 
 func (t trial) inThreeZones() trial {
-	t.isInThreeZones, t.hasFixedFaults, t.brokers = true, true, max(safeReplicationFactor, t.brokers)
+	t.isInThreeZones = true
+	t.hasFixedFaults = true
+	t.brokers = max(safeReplicationFactor, t.brokers)
 	return t
 }
 
@@ -123,16 +125,20 @@ func (t trial) withOwnNodes() trial {
 // withLeadersEverywhere returns the trial with a topic of which every broker leads some partitions.
 func (t trial) withLeadersEverywhere() trial {
 	topic := *t.topic
-	topic.Partitions, topic.Assignment = max(topic.Partitions, t.brokers), nil
-	t.topic, t.isBalanced = &topic, true
+	topic.Partitions = max(topic.Partitions, t.brokers)
+	topic.Assignment = nil
+	t.topic = &topic
+	t.isBalanced = true
 	return t
 }
 
 // replicated returns the trial with the usual replication, and with the brokers that it needs.
 func (t trial) replicated() trial {
-	t.replicas, t.minISR = safeReplicationFactor, safeMinISR
+	t.replicas = safeReplicationFactor
+	t.minISR = safeMinISR
 	if t.brokers < safeReplicationFactor {
-		t.brokers, t.voters = safeReplicationFactor, safeReplicationFactor
+		t.brokers = safeReplicationFactor
+		t.voters = safeReplicationFactor
 	}
 	return t
 }

@@ -103,7 +103,8 @@ func followersThenDiskLoss(replicas int) incident {
 }
 
 func staleReplicaReturnsFirst(replicas int) incident {
-	follower, crash := failure.Follower(trialTopic), period(40, 40)
+	follower := failure.Follower(trialTopic)
+	crash := period(40, 40)
 	return newIncident("a follower is down for 30 s and returns after the other replicas have crashed", slices.Concat(
 		[]failure.Fault{failure.New(scenario.BrokerStop, follower, period(10, 35))},
 		slices.Repeat([]failure.Fault{failure.BrokerCrash(follower, crash)}, replicas-2),

@@ -137,7 +137,8 @@ func checkExample(t *testing.T, files []inventory.File, simulates bool) []Findin
 	if simulates {
 		checkEvidence(t, setup, r.Findings)
 	}
-	patched, isPatched := slices.Clone(files), false
+	patched := slices.Clone(files)
+	isPatched := false
 	edited := s.patch(r, setup, nil)
 	for i := range patched {
 		patched[i].Text = edited.Text(patched[i].Path, patched[i].Text)
@@ -147,7 +148,8 @@ func checkExample(t *testing.T, files []inventory.File, simulates bool) []Findin
 	if len(after.Definition.Ineffective) > len(setup.Definition.Ineffective) {
 		t.Errorf("the patch has added a setting without effect: %v", after.Definition.Ineffective)
 	}
-	before, now := weigh(r.Findings), weigh(inspect(after).findings)
+	before := weigh(r.Findings)
+	now := weigh(inspect(after).findings)
 	// The first of two patches leaves the findings about the minimum ISR.
 	order := slices.Compare(now, before)
 	if isPatched && (order > 0 || order == 0 && !slices.Contains(r.PatchAdvice, reassignmentAdvice)) {

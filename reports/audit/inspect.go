@@ -71,7 +71,8 @@ func inspect(setup *Setup) *inspector {
 		in.use(setup.withPart(part))
 		in.checkTopicsAndClients()
 	}
-	in.Setup, in.cluster = setup, &setup.Spec.Clusters[0]
+	in.Setup = setup
+	in.cluster = &setup.Spec.Clusters[0]
 	in.checkQuorum()
 	in.checkStorage()
 	in.checkRackAwareness()
@@ -86,7 +87,9 @@ func inspect(setup *Setup) *inspector {
 
 // use makes a setup the subject of the following rules.
 func (in *inspector) use(setup *Setup) {
-	in.Setup, in.cluster, in.specs = setup, &setup.Spec.Clusters[0], append(in.specs, setup.Spec)
+	in.Setup = setup
+	in.cluster = &setup.Spec.Clusters[0]
+	in.specs = append(in.specs, setup.Spec)
 	for _, owner := range setup.Spec.EffectiveSettings() {
 		for _, path := range owner.ComponentPaths {
 			for _, e := range owner.Settings {
@@ -103,7 +106,8 @@ func (in *inspector) use(setup *Setup) {
 // apply to that part.
 func (s *Setup) withPart(part *draft.Draft) *Setup {
 	other := *s
-	other.Spec, other.Provenance = part.Spec, part.Provenance
+	other.Spec = part.Spec
+	other.Provenance = part.Provenance
 	for _, o := range s.Spec.Overrides {
 		if spec, err := other.withOverrides(o); err == nil {
 			other.Spec = spec
@@ -187,15 +191,20 @@ func (in *inspector) addAt(f Finding, subject string, at configfile.Location) {
 		subject = in.clusterName()
 		in.describeAsDefault(&f)
 	} else if file := in.Creators[path]; file != "" {
-		subject, f.noun, f.statement = "", "", "Topics that "+file+" creates have "+f.statement
+		subject = ""
+		f.noun = ""
+		f.statement = "Topics that " + file + " creates have " + f.statement
 	}
 	for i := range f.changes {
 		f.changes[i].oldValue = in.settings[f.changes[i].owner+" "+f.changes[i].name].Value
 	}
-	f.File, f.Line, f.Subjects = at.File, at.Line, []string{}
+	f.File = at.File
+	f.Line = at.Line
+	f.Subjects = []string{}
 	key := mergeKey{f.statement, f.Fix, at}
 	if _, isKnown := in.indexes[key]; !isKnown {
-		in.indexes[key], in.findings = len(in.findings), append(in.findings, f)
+		in.indexes[key] = len(in.findings)
+		in.findings = append(in.findings, f)
 	}
 	merged := &in.findings[in.indexes[key]]
 	if subject != "" && !slices.Contains(merged.Subjects, subject) {
@@ -210,7 +219,8 @@ func (in *inspector) addAt(f Finding, subject string, at configfile.Location) {
 // describeAsDefault turns the statement about a topic into one about the brokers' defaults.
 func (in *inspector) describeAsDefault(f *Finding) {
 	f.ofAnyCluster = "By default, new topics have " + f.statement
-	f.noun, f.statement = "", "By default, new topics in "+in.clusterTitle()+" have "+f.statement
+	f.noun = ""
+	f.statement = "By default, new topics in " + in.clusterTitle() + " have " + f.statement
 	f.Evidence = strings.TrimSpace(f.Evidence + " This affects every topic that is created without its own value.")
 }
 

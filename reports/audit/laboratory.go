@@ -81,10 +81,14 @@ func (l *laboratory) test(ctx context.Context, f *Finding) { f.addResult(l.runEx
 
 // addResult adds the result of its experiment to a finding. A fix without a gain is removed.
 func (f *Finding) addResult(r testResult) {
-	f.untested, f.Evidence = new(f.wording()), strings.TrimSpace(r.evidence+" "+f.Evidence)
+	f.untested = new(f.wording())
+	f.Evidence = strings.TrimSpace(r.evidence + " " + f.Evidence)
 	f.hasNoGain = r.hasNoGain
 	if f.hasNoGain {
-		f.Evidence, f.Fix, f.AlsoChange, f.Commands = f.Evidence+" "+noGain, "", nil, nil
+		f.Evidence = f.Evidence + " " + noGain
+		f.Fix = ""
+		f.AlsoChange = nil
+		f.Commands = nil
 	} else if f.experiment.after.topic != nil {
 		f.Fix += r.effect
 	}
@@ -123,7 +127,8 @@ func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 
 // describeRate returns the simulated rate of a trial, and the rate to which describeOutcome scales its record counts.
 func (l *laboratory) describeRate(t *trial) string {
-	simulated, scaled := format.RoundedCount(t.simulatedRate()), format.RoundedCount(t.recordsPerSecond)
+	simulated := format.RoundedCount(t.simulatedRate())
+	scaled := format.RoundedCount(t.recordsPerSecond)
 	switch {
 	case simulated == scaled || t.describe != nil || t.hasGroup:
 		return simulated + " records/s"

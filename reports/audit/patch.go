@@ -27,9 +27,11 @@ func (p *Project) Patch(ctx context.Context, r *Report) (*edit.Files, error) {
 			continue
 		}
 		t.state.deployment.hasUnread = t.state.deployment.hasUnread || hasUnread
-		in.states, checked = append(in.states, t.state), append(checked, t.Environment)
+		in.states = append(in.states, t.state)
+		checked = append(checked, t.Environment)
 		if t.laboratory != nil {
-			t.laboratory.report, labs = r, append(labs, t.laboratory)
+			t.laboratory.report = r
+			labs = append(labs, t.laboratory)
 		}
 	}
 	p.sims.testFindings(ctx, labs, (*Finding).mayBePatched) // A brief report has left some fixes untested.
@@ -171,7 +173,8 @@ func patch(r *Report, in patchInput) *edit.Files {
 	}
 	for i := range r.Findings {
 		if f := &r.Findings[i]; f.hasNoGain {
-			p.dropped[fixKeyOf(f)], p.omissions[fixKeyOf(f)] = len(f.changes), omittedNoGain
+			p.dropped[fixKeyOf(f)] = len(f.changes)
+			p.omissions[fixKeyOf(f)] = omittedNoGain
 		}
 	}
 	attempts := p.pendingAttempts()
@@ -257,7 +260,9 @@ func (p *patcher) try(attempts []attempt) (size int) {
 		p.dropFrom(&failed[i], len(failed[i].changes)-1, omittedNoEffect)
 	}
 	if len(failed) == 0 {
-		p.files, p.states, p.resolved = edited, c.states, c.resolved
+		p.files = edited
+		p.states = c.states
+		p.resolved = c.resolved
 		p.record(applied)
 	}
 	return 2 * len(attempts)
@@ -302,7 +307,8 @@ type checkResult struct {
 
 // check reads the environments that use a changed file.
 func (p *patcher) check(edited *edit.Files, applied []attempt) checkResult {
-	edits, isAffected := map[string]string{}, make([]bool, len(p.states))
+	edits := map[string]string{}
+	isAffected := make([]bool, len(p.states))
 	for path, original := range p.original { // order: only sets are filled
 		text := edited.Text(path, original)
 		if text != original {
@@ -317,7 +323,8 @@ func (p *patcher) check(edited *edit.Files, applied []attempt) checkResult {
 	var indexes []int
 	for i, s := range p.states {
 		if isAffected[i] {
-			indexes, p.spent = append(indexes, i), p.spent+s.size
+			indexes = append(indexes, i)
+			p.spent += s.size
 		}
 	}
 	p.checks++
@@ -478,7 +485,8 @@ func apply(edited *edit.Files, changes []change, clusterFiles []string) bool {
 			copiesIn = clusterFiles
 		}
 		if c.ownName != "" && edited.HasSetting(c.at, c.ownName) {
-			c.name, c.value = c.ownName, c.ownValue
+			c.name = c.ownName
+			c.value = c.ownValue
 		}
 		isDone := edited.Replace(c.at, c.name, c.value, copiesIn) || edited.ReplaceValue(c.at, c.oldValue, c.value, copiesIn)
 		for _, anchor := range c.anchors {

@@ -64,7 +64,8 @@ func (in *inspector) describeDeployment() *deployment {
 	for _, spec := range in.specs {
 		for i := range spec.Topics {
 			t := &spec.Topics[i]
-			owner, isKnown := "topics."+t.Name, !in.isGuess("topics."+t.Name, "replication_factor")
+			owner := "topics." + t.Name
+			isKnown := !in.isGuess("topics."+t.Name, "replication_factor")
 			d.isReplicated[owner] = isKnown && t.ReplicationFactor >= safeReplicationFactor
 			if !in.StandIns[owner] {
 				add(cmp.Or(in.Spellings[owner], t.Name), d.isReplicated[owner])
@@ -137,7 +138,8 @@ func (c *change) editsKafkaTopic(f inventory.File) bool {
 // difference is not acceptable, or "". An edit of a client's code may rename the clients, so they are left out.
 func (s *patchState) findSideEffect(before *patchState, scope *edit.Scope) string {
 	for _, key := range slices.Sorted(maps.Keys(s.settings)) {
-		now, old := s.settings[key], before.settings[key]
+		now := s.settings[key]
+		old := before.settings[key]
 		owner, _, _ := strings.Cut(key, " ")
 		if now.Value == old.Value || now.SourceLocation == "" || now.Guess.Path != "" || strings.HasPrefix(owner, "producers.") ||
 			strings.HasPrefix(owner, "consumers.") && old.Name == "" {

@@ -152,7 +152,8 @@ func TestOnlyProductionDecidesTheVerdict(t *testing.T) {
 	unread := func(file string) []inventory.Note {
 		return []inventory.Note{{Location: configfile.Location{File: file}, Text: "too large", AffectsDurability: true, IsUnread: true}}
 	}
-	safe, weak := clusterManifest(3)+topicManifest("t", 3), clusterManifest(3)+topicManifest("t", 1)
+	safe := clusterManifest(3) + topicManifest("t", 3)
+	weak := clusterManifest(3) + topicManifest("t", 1)
 	for name, c := range map[string]struct {
 		testRepository
 		verdict string
@@ -186,7 +187,8 @@ func TestSharedFindingIsSimulatedAndCountedOnce(t *testing.T) {
 	}
 	repo.audit(t, simulate)
 	alone := count.Load()
-	repo.texts["prod-us/k.yaml"], repo.texts["qa/k.yaml"] = strings.Replace(clusterManifest(3), "1Ti", "2Ti", 1), clusterManifest(3)
+	repo.texts["prod-us/k.yaml"] = strings.Replace(clusterManifest(3), "1Ti", "2Ti", 1)
+	repo.texts["qa/k.yaml"] = clusterManifest(3)
 	_, r := repo.audit(t, simulate)
 	runs := count.Load()
 	groups := r.Groups()

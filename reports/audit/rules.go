@@ -29,7 +29,8 @@ const (
 // checkTopic finds the weakest point of a topic's replication, and unclean elections.
 func (in *inspector) checkTopic(index int) {
 	t := &in.Spec.Topics[index]
-	owner, base := "topics."+t.Name, in.newTrial(index, nil)
+	owner := "topics." + t.Name
+	base := in.newTrial(index, nil)
 	in.usesDefaultReplication = in.usesDefaultReplication || in.Replication[owner].Name == draft.DefaultReplicationSetting
 	if base.replicas == 1 && (in.hasOneBroker() || !in.isGuess(owner, "replication_factor")) {
 		in.unreplicated = base
@@ -52,14 +53,19 @@ func (in *inspector) checkTopic(index int) {
 // checkReplication compares a topic's replicas with its min.insync.replicas, and reports whether the result is
 // critical.
 func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical bool) {
-	owner, replicas, minISR := "topics."+t.Name, base.replicas, base.minISR
+	owner := "topics." + t.Name
+	replicas := base.replicas
+	minISR := base.minISR
 	f := Finding{Severity: Critical, noun: "topic", symptoms: lossMetrics()}
-	setting, failure := "replication_factor", followersThenDiskLoss(replicas)
+	setting := "replication_factor"
+	failure := followersThenDiskLoss(replicas)
 	switch {
 	case replicas == 1:
 		f.Rule, f.statement, failure = "single-replica", "only one replica", diskLoss()
 	case replicas == 2 && in.isGuess(owner, minISRSetting): // Neither value is safe.
-		f.Severity, f.Rule, base.minISR = Warning, "min-isr", 1
+		f.Severity = Warning
+		f.Rule = "min-isr"
+		base.minISR = 1
 		f.statement = "only 2 replicas, so either writes stop when one broker is down, or acks=all can acknowledge a record that only the leader has"
 		f.Evidence = "The test has min.insync.replicas=1."
 	case in.isGuess(owner, minISRSetting) || in.isGuess(owner, "replication_factor") && minISR > 1:
@@ -71,7 +77,9 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 			setting = minISRSetting
 		}
 	case minISR == 1:
-		f.Severity, f.Rule, setting = Warning, "min-isr", minISRSetting
+		f.Severity = Warning
+		f.Rule = "min-isr"
+		setting = minISRSetting
 		f.statement = "min.insync.replicas=1, so acks=all can acknowledge a record that only the leader has"
 	default:
 		return false
@@ -89,11 +97,13 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 }
 
 func (in *inspector) addUncleanElection(t *scenario.Topic, base trial) {
-	owner, fixed := "topics."+t.Name, base.withMajorityDespite(base.replicas)
+	owner := "topics." + t.Name
+	fixed := base.withMajorityDespite(base.replicas)
 	fixed.minISR = min(fixed.minISR, fixed.replicas-1) // Writes must continue while the follower is down.
 	base = fixed
 	base.isUnclean = true
-	statement, c := "unclean leader elections enabled", in.newChange(owner, uncleanSetting, false)
+	statement := "unclean leader elections enabled"
+	c := in.newChange(owner, uncleanSetting, false)
 	at := in.locationOf(owner, uncleanSetting)
 	if in.Definition.Format == inventory.FormatMSK && at == in.ClusterLocation {
 		statement += ", which is MSK's default"
@@ -108,7 +118,8 @@ func (in *inspector) addUncleanElection(t *scenario.Topic, base trial) {
 // makeDurable sets the fix of a finding to the usual replication, and returns the trial with it.
 func (in *inspector) makeDurable(f *Finding, owner string, base trial) (fixed trial) {
 	fixed = base
-	fixed.replicas, fixed.brokers = max(base.replicas, safeReplicationFactor), max(base.brokers, safeReplicationFactor)
+	fixed.replicas = max(base.replicas, safeReplicationFactor)
+	fixed.brokers = max(base.brokers, safeReplicationFactor)
 	fixed.minISR = min(max(base.minISR, safeMinISR), fixed.replicas-1)
 	needsBrokers := len(in.cluster.Brokers) < safeReplicationFactor && !in.isGuess(in.cluster.OverridePath(), "brokers")
 	if fixed.replicas > base.replicas {
@@ -145,7 +156,8 @@ func (in *inspector) addOtherTopics(f *Finding) {
 	hasKafkaDefaults := !slices.Contains([]string{"", inventory.ToolOutput}, in.Definition.Format) && !in.Definition.HasUnknownDefaults
 	isChanged := slices.ContainsFunc(f.changes, func(other change) bool { return other.name == c.name || other.at == c.at && c.at.Line > 0 })
 	if n := in.readReplicas(c.name, 1); n > 0 && n < safeReplicationFactor && hasKafkaDefaults && !isChanged {
-		steps, f.changes = append(steps, "set "+in.toType(c)), append(f.changes, c)
+		steps = append(steps, "set "+in.toType(c))
+		f.changes = append(f.changes, c)
 	}
 	if in.cluster.Config.OffsetsReplicationFactor < safeReplicationFactor {
 		steps = append(steps, "give __consumer_offsets 3 replicas")
@@ -190,20 +202,24 @@ func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 	if len(racks) < 2 || in.isGuess("topics."+t.Name, "replication_factor") || in.isGuess("topics."+t.Name, minISRSetting) {
 		return
 	}
-	rack, inRack := racks[0], (t.ReplicationFactor+len(racks)-1)/len(racks) // Kafka spreads replicas evenly over the racks.
+	// Kafka spreads replicas evenly over the racks.
+	rack := racks[0]
+	inRack := (t.ReplicationFactor + len(racks) - 1) / len(racks)
 	for _, brokers := range t.Assignment {
 		for _, id := range brokers {
 			own := in.cluster.Brokers[id-1].Rack
 			n := len(slices.DeleteFunc(slices.Clone(brokers), func(other int) bool { return in.cluster.Brokers[other-1].Rack != own }))
 			if n > inRack {
-				rack, inRack = own, n
+				rack = own
+				inRack = n
 			}
 		}
 	}
 	if t.ReplicationFactor-inRack >= t.Config.MinInsyncReplicas {
 		return
 	}
-	fixed, fix := base.inThreeZones(), "Spread the brokers over three zones, and reassign the partitions."
+	fixed := base.inThreeZones()
+	fix := "Spread the brokers over three zones, and reassign the partitions."
 	if len(racks) >= safeReplicationFactor && t.Assignment != nil {
 		fix = "Reassign the partitions so that their replicas are spread evenly over the zones."
 	}
@@ -216,13 +232,18 @@ func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 // checkQuorum finds controllers that lose their majority with one broker or one zone. AWS places the
 // controllers of MSK itself, so the brokers' subnets do not show their zones.
 func (in *inspector) checkQuorum() {
-	c, owner := in.cluster, in.cluster.OverridePath()
-	voters, base := c.VoterCount(), in.newTrial(in.mostReplicatedTopic(), nil)
+	c := in.cluster
+	owner := in.cluster.OverridePath()
+	voters := c.VoterCount()
+	base := in.newTrial(in.mostReplicatedTopic(), nil)
 	if in.Definition.Format == inventory.FormatMSK || c.Controllers == 0 && (len(c.Brokers) == 1 || in.isGuess(owner, "brokers")) {
 		return
 	}
 	base = base.withLeadersEverywhere().withOwnNodes()
-	base.replicas, base.minISR, base.brokers = max(base.replicas, 2), 1, max(base.brokers, 2) // The topic alone must survive the failure.
+	// The topic alone must survive the failure.
+	base.replicas = max(base.replicas, 2)
+	base.minISR = 1
+	base.brokers = max(base.brokers, 2)
 	fixed := base.inThreeZones()
 	f := Finding{Severity: Critical, Rule: "quorum", Fix: "Run three " + in.controllerNoun() + "s, each in its own zone."}
 	i := slices.IndexFunc(c.VoterRacks(), func(rack string) bool { return rack != "" && 2*c.VoterCountInRack(rack) >= voters })
@@ -270,7 +291,9 @@ func (in *inspector) checkRackAwareness() {
 	if in.cluster.Racks()[0] != "" || base.brokers <= safeReplicationFactor || base.replicas == 1 {
 		return
 	}
-	base.replicas, base.minISR = safeReplicationFactor, safeMinISR // The usual values; other rules cover weaker ones.
+	// The usual values; other rules cover weaker ones.
+	base.replicas = safeReplicationFactor
+	base.minISR = safeMinISR
 	in.add(Finding{
 		Severity: Warning, Rule: "rack-awareness", statement: "The brokers have no broker.rack, so several replicas of a partition can be in one zone",
 		Fix:        "Set broker.rack to each broker's zone, and reassign the partitions.",
@@ -285,9 +308,13 @@ func (in *inspector) checkOffsetsTopic() {
 	if in.cluster.Config.OffsetsReplicationFactor != 1 || base.brokers == 1 {
 		return
 	}
-	base.hasGroup, base.metric = true, metricname.LagCommitted
-	base.replicas, base.minISR = max(base.replicas, 2), 1 // The topic must not hold up the group.
-	fixed, owner := base, in.cluster.OverridePath()
+	base.hasGroup = true
+	base.metric = metricname.LagCommitted
+	// The topic must not hold up the group.
+	base.replicas = max(base.replicas, 2)
+	base.minISR = 1
+	fixed := base
+	owner := in.cluster.OverridePath()
 	fixed.offsetsReplicas = min(base.brokers, safeReplicationFactor)
 	c := in.newChange(owner, setting, fixed.offsetsReplicas)
 	f := Finding{
@@ -295,8 +322,11 @@ func (in *inspector) checkOffsetsTopic() {
 		Fix: "Set " + in.toType(c) + "." + in.describeUnknownBrokers(fixed.offsetsReplicas) + reassignNote, changes: []change{c},
 	}
 	if in.defaultMinISR() >= fixed.offsetsReplicas { // Commits would need every replica.
-		fixed.brokers, fixed.offsetsReplicas, fixed.offsetsMinISR = max(base.brokers, safeReplicationFactor), safeReplicationFactor, safeMinISR
-		f.Fix, f.changes = fmt.Sprintf("Use %s=3 with min.insync.replicas=2, on at least 3 brokers.%s", setting, reassignNote), nil
+		fixed.brokers = max(base.brokers, safeReplicationFactor)
+		fixed.offsetsReplicas = safeReplicationFactor
+		fixed.offsetsMinISR = safeMinISR
+		f.Fix = fmt.Sprintf("Use %s=3 with min.insync.replicas=2, on at least 3 brokers.%s", setting, reassignNote)
+		f.changes = nil
 	}
 	f.experiment = &experiment{slowRollingRestart(max(base.brokers, safeReplicationFactor)), base, fixed}
 	in.add(f, "", owner, setting)
@@ -312,7 +342,8 @@ func (in *inspector) defaultMinISR() int {
 func (in *inspector) checkGroups() {
 	for i := range in.Spec.Groups {
 		g := &in.Spec.Groups[i]
-		owner, partitions := "consumers."+g.Name, 0
+		owner := "consumers." + g.Name
+		partitions := 0
 		_, isGuess := in.Spec.FindGuess(owner + ".topics")
 		for _, t := range g.Topics {
 			partitions += in.Spec.Topics[t].Partitions

@@ -135,7 +135,8 @@ func (in *inspector) checkBrokerCount(topic string) {
 		f = in.newBrokerShortage(replicas, consequence)
 		f.statement = fmt.Sprintf("%d replicas, but there %s", replicas, in.describeBrokerCount())
 	}
-	f.noun, in.explained[owner+".replication_factor"] = "topic", true
+	f.noun = "topic"
+	in.explained[owner+".replication_factor"] = true
 	in.addAt(f, topic, wanted.Location)
 }
 
@@ -145,7 +146,8 @@ func (in *inspector) checkBrokerCountForOffsets() {
 	wanted, _ := configfile.Find(in.Definition.Settings, offsetsReplicationSetting)
 	if replicas, _ := inventory.Count(wanted); in.lacksBrokersFor(replicas) {
 		f := in.newBrokerShortage(replicas, "Unless __consumer_offsets already exists, no consumer group can start.")
-		f.Severity, f.statement = Warning, fmt.Sprintf("%s is %d, but there %s", offsetsReplicationSetting, replicas, in.describeBrokerCount())
+		f.Severity = Warning
+		f.statement = fmt.Sprintf("%s is %d, but there %s", offsetsReplicationSetting, replicas, in.describeBrokerCount())
 		in.addAt(f, "", wanted.Location)
 	}
 }
@@ -185,7 +187,9 @@ func (in *inspector) checkUnusedDefault() {
 		return
 	}
 	base := in.newTrial(0, nil)
-	base.replicas, base.minISR, base.subject = 1, 1, defaultTopicSubject
+	base.replicas = 1
+	base.minISR = 1
+	base.subject = defaultTopicSubject
 	fixed := base
 	fixed.replicas = safeReplicationFactor
 	c := in.newChange(owner, draft.DefaultReplicationSetting, safeReplicationFactor)
@@ -211,7 +215,8 @@ func (in *inspector) checkStorage() {
 	base, failure := in.unreplicated, brokerReplacement()
 	if base.topic == nil {
 		base, failure = in.newTrial(in.mostReplicatedTopic(), nil).withOwnNodes(), replacementOfAllBrokers(len(in.cluster.Brokers))
-		f.Severity, f.Evidence = Warning, "One broker at a time recovers from the other replicas, if the next restart waits until it has caught up."
+		f.Severity = Warning
+		f.Evidence = "One broker at a time recovers from the other replicas, if the next restart waits until it has caught up."
 	}
 	fixed := base
 	fixed.hasFixedFaults = true
@@ -254,7 +259,8 @@ func (in *inspector) describeIneffective(group []inventory.IneffectiveSetting) F
 		Evidence: "The brokers run without the written value.",
 	}
 	if len(group) > 1 {
-		f.statement, f.Evidence = "no effect", "For each of them, "+first.Reason+"."
+		f.statement = "no effect"
+		f.Evidence = "For each of them, " + first.Reason + "."
 	}
 	if affectsDurability(first) {
 		f.Severity = Warning

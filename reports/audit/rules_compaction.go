@@ -8,9 +8,12 @@ import (
 // or deleted. The rules do not depend on the traffic or the number of keys, which are guesses.
 func (in *inspector) checkCompaction() {
 	if c := &in.cluster.Config.Cleaner; !c.IsRunning() {
-		owner, name, value := in.cluster.OverridePath(), "log.cleaner.threads", "1"
+		owner := in.cluster.OverridePath()
+		name := "log.cleaner.threads"
+		value := "1"
 		if !c.Enabled {
-			name, value = "log.cleaner.enable", "true"
+			name = "log.cleaner.enable"
+			value = "true"
 		}
 		in.add(Finding{
 			Severity: Warning, Rule: "cleaner-off", statement: "The log cleaner is off", Fix: "Set " + name + "=" + value + ".",

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -16,7 +16,8 @@ import (
 func (in *inspector) checkGroupClients() {
 	for i := range in.Spec.Groups {
 		g := &in.Spec.Groups[i]
-		c, base := in.groupClient(g), in.newClientTrial("consumers."+g.Name, g.Topics[0], nil)
+		c := in.groupClient(g)
+		base := in.newClientTrial("consumers."+g.Name, g.Topics[0], nil)
 		base.recordsPerSecond = maxTrialRate / 4
 		c.checkRecordFormat(g.OtherSettings)
 		if g.SkipsRecordsByDefault() {
@@ -43,12 +44,16 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 	const storeSetting, batch = "enable.auto.offset.store", "processing: {time: 50 ms, batch: 500}"
 	const consequence = ", so a crash can skip records"
 	base.metric, base.describe = metricname.RecordsLostSkipped, describeCount(metricname.RecordsLostSkipped, "skipped")
-	f, setting, failure := Finding{Severity: Critical, Rule: "offset-store"}, "enable.auto.commit", consumerCrashDuringBatch()
+	f := Finding{Severity: Critical, Rule: "offset-store"}
+	setting := "enable.auto.commit"
+	failure := consumerCrashDuringBatch()
 	f.symptoms = []string{metricname.RecordsLostSkipped}
 	var before, after string
 	switch {
 	case c.IsModelled(storeSetting):
-		setting, before, after = storeSetting, batch+", config: {"+storeSetting+": true}", batch+", config: {"+storeSetting+": false}"
+		setting = storeSetting
+		before = batch + ", config: {" + storeSetting + ": true}"
+		after = batch + ", config: {" + storeSetting + ": false}"
 		f.statement = storeSetting + "=true" + consequence
 		f.Fix = "Set " + c.toType(storeSetting, false) + ", and store each offset after processing (store_offsets in Python, StoreOffset in .NET)."
 		f.Evidence = "An application that takes one record per call, as with Consume() in .NET, skips at most that record."
@@ -63,7 +68,8 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 		f.Evidence = "The automatic commits run in the background. An application that takes one record per call skips at most that record."
 	default: // No setting changes how kafka-go's Reader commits.
 		before = fmt.Sprintf("processing: 7 s, config: {auto.commit.interval.ms: %d}", g.Config.AutoCommitInterval.Milliseconds())
-		after, failure = before+", commit: after_each_poll", consumerCrashDuringRecord()
+		after = before + ", commit: after_each_poll"
+		failure = consumerCrashDuringRecord()
 		f.statement = c.String() + "'s commit before processing" + consequence + c.unlessCode(" unless the code uses FetchMessage")
 		f.Fix = "Replace ReadMessage with FetchMessage, and call CommitMessages after processing."
 	}
@@ -92,7 +98,8 @@ func (c client) addCommitInCode(early inventory.EarlyCommit, base trial) {
 func (c client) checkHeartbeats(g *scenario.Group, base trial) {
 	const setting, javaPollInterval = "session.timeout.ms", 5 * time.Minute
 	session := g.Config.SessionTimeout
-	slow, advised := session*3/2, min(2*session, c.in.cluster.Config.GroupMaxSessionTimeout)
+	slow := session * 3 / 2
+	advised := min(2*session, c.in.cluster.Config.GroupMaxSessionTimeout)
 	if session >= javaPollInterval {
 		return
 	}

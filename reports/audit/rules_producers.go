@@ -21,7 +21,8 @@ const (
 // checkProducer applies the rules for producers. Most of those for the weaker defaults of a library are
 // tested with acks=all, so that fixing acks uncovers no further findings.
 func (in *inspector) checkProducer(p *scenario.Producer) {
-	c, base := in.producerClient(p), in.newClientTrial("producers."+p.Name, p.Topic, p)
+	c := in.producerClient(p)
+	base := in.newClientTrial("producers."+p.Name, p.Topic, p)
 	c.checkRecordFormat(p.OtherSettings)
 	if base.replicas < safeReplicationFactor || base.minISR >= base.replicas { // Other rules report that, and it would hide the producer's effect.
 		base = base.replicated()
@@ -78,7 +79,8 @@ const advisedRetryTime = 30 * time.Second
 
 // addRetriesFinding reports too few retries. when completes "so sends fail".
 func (c client) addRetriesFinding(p *scenario.Producer, when string, failure incident, base trial) {
-	advised, fix := int64(math.MaxInt32), "Set %s, and limit the wait with "+p.Vocabulary().Name(deliveryTimeoutSetting)+"."
+	advised := int64(math.MaxInt32)
+	fix := "Set %s, and limit the wait with " + p.Vocabulary().Name(deliveryTimeoutSetting) + "."
 	if c.Library.HasOwnNames() && !c.IsModelled(deliveryTimeoutSetting) { // Only the count ends the retries.
 		var total time.Duration
 		advised, total = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
@@ -106,7 +108,8 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 
 // retriesLasting returns the smallest number of retries whose mean backoffs add up to a duration, and their sum.
 func retriesLasting(p *scenario.Producer, d time.Duration) (retries int64, total time.Duration) {
-	policy, initial := clientrules.ProducerOf(p.Client).Backoff, max(p.Config.RetryBackoff, time.Millisecond)
+	policy := clientrules.ProducerOf(p.Client).Backoff
+	initial := max(p.Config.RetryBackoff, time.Millisecond)
 	for total < d {
 		retries++
 		factor := 1.0
@@ -145,7 +148,8 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	f.statement, f.changes = "idempotence disabled, so retries can duplicate and reorder records", []change{c.change(idempotenceSetting, true)}
 	companions := []string{c.toType("acks", "all"), "at most 5 requests in flight"}
 	if c.Library.HasOwnNames() {
-		f.statement, companions = c.assignment(idempotenceSetting, false)+c.origin(idempotenceSetting)+", so retries can duplicate records", companions[:1]
+		f.statement = c.assignment(idempotenceSetting, false) + c.origin(idempotenceSetting) + ", so retries can duplicate records"
+		companions = companions[:1]
 		required := []kafkaconfig.Setting{{Name: idempotenceSetting, Value: "true"}, {Name: "acks", Value: "all"}}
 		if inFlight, isSet := kafkaconfig.FindSetting(p.Settings, inFlightSetting); isSet {
 			required = append(required, inFlight)
@@ -155,7 +159,8 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)), append(f.changes, c.change(s.Name, s.Value))
 		}
 	}
-	f.Fix, f.experiment.after = "Set "+c.toType(idempotenceSetting, true)+", with "+format.List(companions)+".", fixed
+	f.Fix = "Set " + c.toType(idempotenceSetting, true) + ", with " + format.List(companions) + "."
+	f.experiment.after = fixed
 	c.add(f, idempotenceSetting)
 }
 

@@ -94,7 +94,9 @@ func (s *Setup) simulateObjectStoreOutage(ctx context.Context, overrides ...scen
 	}
 	fullAfter = scenario.Forever
 	for at := time.Duration(0); at < scenario.Day; at += objectStoreOutage {
-		spec.Faults[0].At, spec.Faults[0].Duration, spec.Duration = at, objectStoreOutage, at+objectStoreOutage
+		spec.Faults[0].At = at
+		spec.Faults[0].Duration = objectStoreOutage
+		spec.Duration = at + objectStoreOutage
 		peak, fullAt := flow.New(spec).DiskUsage(ctx, 0)
 		used = max(used, peak)
 		if peak >= 1 {

@@ -25,7 +25,9 @@ type transactionLog struct {
 func (in *inspector) transactionLog() (l transactionLog) {
 	l.replicas, l.replicasAt = in.brokerSetting(transactionReplicationSetting)
 	l.minISR, l.minISRAt = in.brokerSetting(transactionMinISRSetting)
-	l.replicas, l.minISR = cmp.Or(l.replicas, safeReplicationFactor), cmp.Or(l.minISR, safeMinISR) // These are Kafka's defaults too.
+	// These are Kafka's defaults too.
+	l.replicas = cmp.Or(l.replicas, safeReplicationFactor)
+	l.minISR = cmp.Or(l.minISR, safeMinISR)
 	return l
 }
 
@@ -34,13 +36,15 @@ func (in *inspector) transactionLog() (l transactionLog) {
 // unless they contradict each other.
 func (in *inspector) checkTransactionLog() {
 	l := in.transactionLog()
-	f, at := Finding{Severity: Critical, noun: "topic"}, l.replicasAt
+	f := Finding{Severity: Critical, noun: "topic"}
+	at := l.replicasAt
 	isUsed := slices.ContainsFunc(in.specs, func(s *scenario.Spec) bool {
 		return slices.ContainsFunc(s.Producers, func(p scenario.Producer) bool { return p.Config.Transactional })
 	})
 	switch replicas := in.readReplicas(transactionReplicationSetting, safeReplicationFactor); {
 	case replicas > 0 && in.readReplicas(transactionMinISRSetting, safeMinISR) > replicas:
-		f.Rule, at = "no-spare-replica", cmp.Or(l.minISRAt, at)
+		f.Rule = "no-spare-replica"
+		at = cmp.Or(l.minISRAt, at)
 		f.statement = fmt.Sprintf("%s and %s=%d, so no transaction can be written", format.Count(replicas, "replica"), transactionMinISRSetting, l.minISR)
 		if in.hasOneBroker() {
 			f.Fix = "Set " + transactionMinISRSetting + "=1 while the cluster has one broker, and 2 once the topic has 3 replicas."
@@ -49,14 +53,19 @@ func (in *inspector) checkTransactionLog() {
 		return
 	case in.lacksBrokersFor(l.replicas) && (isUsed || at.File != "" || l.replicas != safeReplicationFactor):
 		f = in.newBrokerShortage(l.replicas, "Unless the topic already exists, no transaction can start.")
-		f.noun, f.statement = "topic", fmt.Sprintf("%d replicas, but there %s", l.replicas, in.describeBrokerCount())
+		f.noun = "topic"
+		f.statement = fmt.Sprintf("%d replicas, but there %s", l.replicas, in.describeBrokerCount())
 	case l.replicas == 1:
-		f.Rule, f.statement = "single-replica", "only one replica, so some transactions stop when one broker is down"
+		f.Rule = "single-replica"
+		f.statement = "only one replica, so some transactions stop when one broker is down"
 	case l.minISR >= l.replicas:
-		f.Rule, at = "no-spare-replica", cmp.Or(l.minISRAt, at)
+		f.Rule = "no-spare-replica"
+		at = cmp.Or(l.minISRAt, at)
 		f.statement = fmt.Sprintf("%d replicas and %s=%d, so transactions stop when one broker is down", l.replicas, transactionMinISRSetting, l.minISR)
 	case l.minISR == 1:
-		f.Severity, f.Rule, at = Warning, "min-isr", l.minISRAt
+		f.Severity = Warning
+		f.Rule = "min-isr"
+		at = l.minISRAt
 		f.statement = transactionMinISRSetting + "=1, so a lost leader can lose the state of transactions"
 	default:
 		return
@@ -78,13 +87,15 @@ func (in *inspector) makeTransactionLogDurable(f *Finding, l transactionLog) {
 	owner := in.cluster.OverridePath()
 	minISR := in.newChange(owner, transactionMinISRSetting, safeMinISR)
 	if l.replicas >= safeReplicationFactor {
-		f.Fix, f.changes = "Set "+in.toType(minISR)+".", []change{minISR}
+		f.Fix = "Set " + in.toType(minISR) + "."
+		f.changes = []change{minISR}
 		return
 	}
 	f.changes = []change{in.newChange(owner, transactionReplicationSetting, safeReplicationFactor)}
 	f.Fix = "Set " + in.toType(f.changes[0]) + ", on at least 3 brokers." + reassignNote
 	if l.minISR != safeMinISR {
-		f.Fix, f.changes = f.Fix+" After that, set "+in.toType(minISR)+".", append(f.changes, minISR)
+		f.Fix = f.Fix + " After that, set " + in.toType(minISR) + "."
+		f.changes = append(f.changes, minISR)
 	}
 	if in.lacksBrokersFor(safeReplicationFactor) {
 		f.changes = nil

@@ -35,7 +35,8 @@ func (in *inspector) dependencies() []draft.Dependency {
 		c := dependency.Client{Library: library, Versions: dependency.Exactly(version)}
 		i := slices.IndexFunc(all, func(d draft.Dependency) bool { return d.Client == c })
 		if i < 0 {
-			i, all = len(all), append(all, draft.Dependency{Client: c})
+			i = len(all)
+			all = append(all, draft.Dependency{Client: c})
 		}
 		return &all[i]
 	}
@@ -73,7 +74,8 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 	}
 	switch {
 	case in.cluster.Version.IsBefore(scenario.V40):
-		f.Severity, f.statement = Info, name+" must be upgraded before the cluster moves to Kafka 4"
+		f.Severity = Info
+		f.statement = name + " must be upgraded before the cluster moves to Kafka 4"
 	case !in.isVersionKnown():
 		f.Evidence += " The files do not give the cluster's version."
 		if isCertain(row) {
@@ -81,14 +83,16 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 				"Supply it with --set %s.kafka=VERSION.", library, d.Versions, in.cluster.OverridePath()))
 		}
 	case isCertain(row):
-		f.Severity, f.statement = Critical, name+" does not work with Kafka "+in.cluster.Version.String()
+		f.Severity = Critical
+		f.statement = name + " does not work with Kafka " + in.cluster.Version.String()
 	case row.IsOnlyIn400:
 		f.Evidence += " Only Kafka 4.0.0 rejects it."
 	}
 	if d.VersionSource != d.Location {
 		f.Evidence += " The version comes from " + d.VersionSource.String() + "."
 	}
-	f.Title, f.Subjects = f.title(), append([]string{}, f.Subjects...)
+	f.Title = f.title()
+	f.Subjects = append([]string{}, f.Subjects...)
 	in.findings = append(in.findings, f)
 }
 

@@ -28,7 +28,8 @@ func (in *inspector) toType(c change) string {
 
 // toType returns NAME=VALUE as the client's language or framework writes it.
 func (c client) toType(name string, value any) string {
-	framework, file := c.in.Frameworks[c.owner], c.in.ClientLocations[c.owner].File
+	framework := c.in.Frameworks[c.owner]
+	file := c.in.ClientLocations[c.owner].File
 	switch {
 	case c.Library == scenario.Librdkafka && path.Ext(file) == ".cs" && name == "acks":
 		return "Acks=Acks." + format.Capitalize(fmt.Sprint(value))

@@ -90,7 +90,8 @@ const maxTableSize = 200
 // runOrdinaryFailures simulates the whole setup with the ordinary failures. isOpen reports that they can change the
 // verdict. Unless wantsAll is set, it runs only those that a brief report shows.
 func (l *laboratory) runOrdinaryFailures(ctx context.Context, isOpen, wantsAll bool) {
-	r, setup := l.report, l.setup
+	r := l.report
+	setup := l.setup
 	isBrief := func(name string) bool { return setup.isGrounded(name) && (isOpen || !setup.IsTrafficAssumed) }
 	if !wantsAll && !isBrief(standard.BrokerCrash) {
 		return
@@ -137,7 +138,8 @@ func (s *Setup) isGrounded(failure string) bool {
 // ordinaryCases returns the scenarios of the ordinary failures, and reports those that cannot be simulated. Like a trial,
 // they run at a lower rate if the traffic is only assumed. Their record counts must be multiplied by scale.
 func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase, scale float64) {
-	r, spec := l.report, l.setup.Spec
+	r := l.report
+	spec := l.setup.Spec
 	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize {
 		r.Notes = append(r.Notes, "the ordinary failures were not simulated with all topics and clients, because there are too many; "+
 			"save the scenario with --write, and run `kafkasim check FILE --faults standard`")
@@ -206,7 +208,10 @@ func (r *Report) addUnexplainedLoss(o *Outcome, setup *Setup) {
 
 // addClusterFinding adds a finding that a simulation of the whole setup has revealed.
 func (r *Report) addClusterFinding(setup *Setup, f Finding) {
-	f.Title, f.File, f.Line, f.Subjects = f.title(), setup.ClusterLocation.File, setup.ClusterLocation.Line, []string{}
+	f.Title = f.title()
+	f.File = setup.ClusterLocation.File
+	f.Line = setup.ClusterLocation.Line
+	f.Subjects = []string{}
 	r.Findings = append(r.Findings, f)
 }
 

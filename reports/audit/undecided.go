@@ -51,7 +51,8 @@ func (in *inspector) describeGuesses() {
 		places[g.Key()] = append(places[g.Key()], cmp.Or(at, owner))
 	}
 	for _, g := range in.guesses {
-		all, text := distinct(places[g.Key()]), describeGuess(g)
+		all := distinct(places[g.Key()])
+		text := describeGuess(g)
 		if len(all) > 1 {
 			text += " It is also a guess for " + format.List(format.Abbreviate(all[1:], maxNames+1, maxNames)) + "."
 		}
@@ -95,7 +96,8 @@ func (r *Report) addUnknowns(notes []inventory.Note) {
 		if i, isListed := indexes[n.Location]; isListed && isCode(n) {
 			r.Undecided[i] = strings.TrimSuffix(r.Undecided[i], ".") + "; " + n.Text + "."
 		} else {
-			indexes[n.Location], r.Undecided = len(r.Undecided), append(r.Undecided, n.String()+".")
+			indexes[n.Location] = len(r.Undecided)
+			r.Undecided = append(r.Undecided, n.String()+".")
 		}
 	}
 }

@@ -24,7 +24,8 @@ func auditCode(t *testing.T, code *inventory.Code) *Report {
 
 func TestEachLineOfCodeHasOneUnknown(t *testing.T) {
 	t.Parallel()
-	guessed, noted := configfile.Location{File: "app.py", Line: 1}, configfile.Location{File: "app.py", Line: 2}
+	guessed := configfile.Location{File: "app.py", Line: 1}
+	noted := configfile.Location{File: "app.py", Line: 2}
 	r := auditCode(t, &inventory.Code{
 		Topics: []inventory.CodeTopic{{Location: guessed, Settings: []inventory.CodeSetting{{Name: inventory.CodeReplicas, Location: guessed, IsUnknown: true}}}},
 		Notes:  []inventory.Note{{Location: noted, Text: "first", AffectsDurability: true}, {Location: noted, Text: "second", AffectsDurability: true}},

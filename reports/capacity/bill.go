@@ -27,7 +27,8 @@ type Bill struct {
 // NewBill prices the cluster of a scenario. diskSize is 0 if it is unknown. The result is nil if the
 // catalogue has neither the cluster's instance type nor another that could carry the load.
 func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, diskSize unit.Bytes) *Bill {
-	b, cluster := &Bill{request: *req}, &spec.Clusters[0]
+	b := &Bill{request: *req}
+	cluster := &spec.Clusters[0]
 	d := &b.request.Demand
 	b.today = c.PriceCluster(d, cluster, diskSize)
 	if b.today == nil {

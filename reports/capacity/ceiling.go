@@ -31,7 +31,8 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 		x.RecordsPerSecond += records
 		x.BytesPerSecond += records * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 	}
-	bytes, records := format.ApproximateQuantity(x.BytesPerSecond, "bytes/s"), format.ApproximateQuantity(x.RecordsPerSecond, "records")
+	bytes := format.ApproximateQuantity(x.BytesPerSecond, "bytes/s")
+	records := format.ApproximateQuantity(x.RecordsPerSecond, "records")
 	r := &render.CapacityReport{
 		Title: "Ceiling of " + c.Spec.Name, Verdict: result.Pass, Caveats: inputWarnings(c.Spec, c.LoadAssumption), ScenarioYAML: string(c.ScenarioSource),
 		Headline: fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy), Details: x.Evidence,
@@ -39,27 +40,34 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 	}
 	switch {
 	case !found.IsFound:
-		x.LimitedBy, x.Evidence = "unknown", ""
-		r.Verdict, r.Headline, r.Details = result.Inconclusive, "The search for the ceiling did not finish.", "Allow more time with --max-time 5m."
+		x.LimitedBy = "unknown"
+		x.Evidence = ""
+		r.Verdict = result.Inconclusive
+		r.Headline = "The search for the ceiling did not finish."
+		r.Details = "Allow more time with --max-time 5m."
 		known := "below "
 		if found.Factor > 0 {
 			known = "between " + bytes + " and "
 		}
 		r.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) + ". " + r.Details
 	case found.Factor == 0:
-		r.Verdict, r.Headline = result.Fail, "No load passes: even a light load fails because of "+x.LimitedBy+"."
+		r.Verdict = result.Fail
+		r.Headline = "No load passes: even a light load fails because of " + x.LimitedBy + "."
 		r.Details += " Use `kafkasim run` to find the cause."
 	case found.Factor < 1:
-		r.Verdict, r.Details = result.Fail, r.Details+" The ceiling is only "+format.WholePercent(found.Factor)+" of the scenario's peak load."
+		r.Verdict = result.Fail
+		r.Details = r.Details + " The ceiling is only " + format.WholePercent(found.Factor) + " of the scenario's peak load."
 	default:
 		r.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
 	if len(c.Spec.Faults) > 0 && !found.TestsScenario {
 		const warning = "The scenario's faults were not tested; add an objective that must hold during them."
-		r.Details, x.Caveats = r.Details+" "+warning, append(x.Caveats, warning)
+		r.Details = r.Details + " " + warning
+		x.Caveats = append(x.Caveats, warning)
 	}
 	if warning := c.describeDiskLimit(found); warning != "" {
-		r.Details, x.Caveats = r.Details+" "+warning, append(x.Caveats, warning)
+		r.Details = r.Details + " " + warning
+		x.Caveats = append(x.Caveats, warning)
 	}
 	j := c.JSON()
 	j.Ceiling = x

@@ -125,7 +125,9 @@ func (c *Cluster) newReport() *render.CapacityReport {
 // moreBrokersSection returns the capacity with one more broker per zone, and with two more. A single
 // new broker is no option, because rack awareness keeps the replicas of the other zones where they are.
 func (c *Cluster) moreBrokersSection() render.CapacitySection {
-	d, b, n := &c.PlanningRequest.Demand, c.BrokerCapacity, c.brokerCount()
+	d := &c.PlanningRequest.Demand
+	b := c.BrokerCapacity
+	n := c.brokerCount()
 	if b.IsShared(c.tightestUsage().Resource) {
 		return render.CapacitySection{}
 	}
@@ -134,7 +136,11 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 	isStalled := false
 	for _, added := range []int{max(1, d.Zones), 2 * max(1, d.Zones)} {
 		first := &c.withoutGuessedClients(c.assess().LimitsWithBrokers(n + added))[0]
-		factor, gain, lasts, duration, throttle := first.Traffic, format.Missing, format.Missing, format.Missing, format.Missing
+		factor := first.Traffic
+		gain := format.Missing
+		lasts := format.Missing
+		duration := format.Missing
+		throttle := format.Missing
 		if current > 0 { // The factor is 0 if the disks cannot even hold the active log segments.
 			gain = fmt.Sprintf("%+.0f %%", 100*(factor/current-1))
 		}
@@ -142,7 +148,8 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 			lasts = formatTimeToGrow(factor, c.PlanningRequest.MonthlyGrowth)
 		}
 		if m := d.EstimateScaleOut(b, n, added); m.Duration != scenario.Forever {
-			duration, throttle = format.RoundedDuration(m.Duration), formatThrottle(m)
+			duration = format.RoundedDuration(m.Duration)
+			throttle = formatThrottle(m)
 		} else {
 			isStalled = true
 		}
@@ -181,7 +188,9 @@ func (c *Cluster) burstSection() render.CapacitySection {
 }
 
 func (c *Cluster) diskSection() render.CapacitySection {
-	d, n, s := &c.PlanningRequest.Demand, c.brokerCount(), render.CapacitySection{Title: "Disk space"}
+	d := &c.PlanningRequest.Demand
+	n := c.brokerCount()
+	s := render.CapacitySection{Title: "Disk space"}
 	if c.BrokerCapacity.HasManagedStorage {
 		return s
 	}

@@ -46,8 +46,10 @@ func isOverloadedByFailure(u *plan.ResourceUsage) bool {
 // setVerdict reports the capacity, which is the load at the first limit, and then the headroom.
 func (c *Cluster) setVerdict(r *render.CapacityReport) {
 	limits, growth, u := c.assess().Limits, c.PlanningRequest.MonthlyGrowth, c.tightestUsage()
-	first, brokers := &limits[0], describeBrokers(c.brokerCount(), c.hardware().Name)
-	capacity, subject := c.formatCapacityAt(first)+", limited by "+first.Name, brokers
+	first := &limits[0]
+	brokers := describeBrokers(c.brokerCount(), c.hardware().Name)
+	capacity := c.formatCapacityAt(first) + ", limited by " + first.Name
+	subject := brokers
 	isHardware := first.Kind == plan.BrokerResource && first.Resource != plan.Uploads || first.Kind == plan.ProviderQuota
 	if !isHardware {
 		subject = "The cluster"
@@ -55,7 +57,8 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 	r.Details = "The load is " + formatLoad(c.PlanningRequest.Demand.PeakIngress, 1) + "."
 	switch {
 	case first.Traffic < 1:
-		r.Verdict, r.Headline = result.Fail, subject+" can carry only "+capacity+"."
+		r.Verdict = result.Fail
+		r.Headline = subject + " can carry only " + capacity + "."
 		if first.IsDiskSpace() {
 			r.Headline = "The disks are too small: " + brokers + " can store the records of only " + c.formatCapacityAt(first) + "."
 		} else if isHardware {
@@ -66,10 +69,12 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 			r.Details += " " + c.describeHeadroom(&u)
 		}
 	case isOverloadedByFailure(&u):
-		r.Verdict, r.Headline = result.Fail, fmt.Sprintf("%s can carry %s, but not the current load with %s.", subject, c.formatCapacityAt(first), u.State.Label())
+		r.Verdict = result.Fail
+		r.Headline = fmt.Sprintf("%s can carry %s, but not the current load with %s.", subject, c.formatCapacityAt(first), u.State.Label())
 		r.Cause, r.Fix = format.Sentence(describeBottleneck(&u)+" would be at "+format.WholePercent(u.Utilization())), c.describeFixFor(&u)
 	default:
-		r.Verdict, r.Headline = result.Pass, subject+" can carry "+capacity+"."
+		r.Verdict = result.Pass
+		r.Headline = subject + " can carry " + capacity + "."
 		r.Details += fmt.Sprintf(" If it grows by %s per month, the capacity lasts %s. %s", format.Percent(growth), formatTimeToGrow(first.Traffic, growth), c.describeHeadroom(&u))
 		if u.FractionOfAllowedLoad() > 1 {
 			r.Fix = c.describeFixFor(&u)

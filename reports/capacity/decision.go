@@ -66,7 +66,9 @@ func (p *Planner) decisionFigures() []render.CapacityFigure {
 
 // describeGrowthCost says how long the brokers last, and what the load of a year from now costs.
 func (p *Planner) describeGrowthCost() string {
-	text, peak, growth := "The price is for today's load.", p.peakDemand(), p.Request.MonthlyGrowth
+	text := "The price is for today's load."
+	peak := p.peakDemand()
+	growth := p.Request.MonthlyGrowth
 	if growth <= 0 {
 		return text
 	}
@@ -99,7 +101,8 @@ func (p *Planner) decideProvider() string {
 		if x.InstanceCatalogue.Managed != nil {
 			continue
 		}
-		c, gap := x.InstanceCatalogue, x.BestPlan().Cost.Total()-p.BestPlan().Cost.Total()
+		c := x.InstanceCatalogue
+		gap := x.BestPlan().Cost.Total() - p.BestPlan().Cost.Total()
 		extra := x.BestPlan().Cost.PriceOf(plan.CostZoneTransfer) - p.BestPlan().Cost.PriceOf(plan.CostZoneTransfer)
 		if c.Cloud == p.InstanceCatalogue.Cloud && gap > 0 && extra >= gap {
 			text = fmt.Sprintf("%s %s is cheaper than %s because it does not charge for replication between zones.", text, p.InstanceCatalogue.Title, c.Title)
@@ -116,7 +119,8 @@ func (p *Planner) decideSafety(choice safetyChoice) string {
 	if i < 0 {
 		return p.unavailableOptions[choice]
 	}
-	o, planned := &p.SafetyOptions[i], &p.SafetyOptions[0]
+	o := &p.SafetyOptions[i]
+	planned := &p.SafetyOptions[0]
 	if choice == standbyChoice {
 		return p.decideStandby(o)
 	}
@@ -138,7 +142,9 @@ func (p *Planner) describeTwoZones() string {
 	d := p.peakDemand()
 	d.SimulatedConsumers = 0 // Two zones need more spare consumers than were simulated, so both prices are calculated.
 	three := p.BestPlan().ResizedFor(new(d))
-	d.Zones, d.ReplicationFactor, d.MinBrokers = 2, 2, 0
+	d.Zones = 2
+	d.ReplicationFactor = 2
+	d.MinBrokers = 0
 	x := p.BestPlan().ResizedFor(&d)
 	if x != nil && three != nil && x.Catalogue.Managed != nil && x.Cost.Total() < three.Cost.Total() {
 		return fmt.Sprintf(" A cluster in two zones would save about %s per month (not simulated), but a zone outage would leave a single copy of the data.",

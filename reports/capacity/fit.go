@@ -15,18 +15,22 @@ import (
 // the file called name. The argument spec is the cluster's scenario with that file merged in, and
 // after is the combined existing and additional load.
 func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *plan.SizingRequest) (*render.CapacityReport, AddedLoadJSON) {
-	before, b, n := &c.PlanningRequest.Demand, c.BrokerCapacity, c.brokerCount()
+	before := &c.PlanningRequest.Demand
+	b := c.BrokerCapacity
+	n := c.brokerCount()
 	fit := plan.CheckAddedWorkload(before, &after.Demand, b, n)
 	combined := &Cluster{Spec: spec, PlanningRequest: after, BrokerCapacity: b, ScenarioSource: c.ScenarioSource, LoadAssumption: c.LoadAssumption}
 	fitJSON := AddedLoadJSON{fit.Fits, newUtilizationJSON(&fit.BottleneckAfter), nil, fit.MissingBrokers, c.JSON(), combined.capacityJSON()}
 	if !math.IsInf(fit.MaxWorkloadMultiple, 1) {
 		fitJSON.MaxCopiesOfAddedLoad = &fit.MaxWorkloadMultiple
 	}
-	without, with := before.ResourceUsages(b, n), after.Demand.ResourceUsages(b, n)
+	without := before.ResourceUsages(b, n)
+	with := after.Demand.ResourceUsages(b, n)
 	r := combined.newReport()
 	setAddedLoadVerdict(r, &fit, describeBrokers(n, c.hardware().Name), name)
 	if first := firstClusterLimit(combined.assess().Limits); fit.Fits && first.Traffic < 1 {
-		r.Verdict, r.Headline = result.Fail, fmt.Sprintf("No: the cluster cannot also carry %s.", name)
+		r.Verdict = result.Fail
+		r.Headline = fmt.Sprintf("No: the cluster cannot also carry %s.", name)
 		r.Details = "It can carry only " + combined.formatCapacityAt(first) + ", limited by " + first.Name + "."
 		r.Cause, r.Fix = combined.explainLimit(first)
 	} else if !fit.Fits && fit.BottleneckAfter.Resource == plan.Uploads {
@@ -46,14 +50,17 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 
 // setAddedLoadVerdict reports whether the added load fits, and otherwise what would make it fit.
 func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityCheck, brokers, added string) {
-	was, u := &fit.BottleneckBefore, &fit.BottleneckAfter
+	was := &fit.BottleneckBefore
+	u := &fit.BottleneckAfter
 	r.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
 		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
-		r.Verdict, r.Headline = result.Pass, fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
+		r.Verdict = result.Pass
+		r.Headline = fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
 		return
 	}
-	r.Verdict, r.Headline = result.Fail, fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
+	r.Verdict = result.Fail
+	r.Headline = fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
 	if was.Load > u.Capacity*u.MaxUtilization {
 		r.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.", brokers, added)
 	}
@@ -65,7 +72,8 @@ func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityChe
 
 // headroomSection returns the section on how much room the cluster has for the added load.
 func (c *Cluster) headroomSection(fit *plan.WorkloadCapacityCheck, after *plan.Demand, spec *scenario.Spec) render.CapacitySection {
-	s, before := render.CapacitySection{Title: "Headroom"}, &c.PlanningRequest.Demand
+	s := render.CapacitySection{Title: "Headroom"}
+	before := &c.PlanningRequest.Demand
 	addNotef(&s, "Peak load rises from %s to %s, assuming that all producers peak together and no quota limits them.", formatLoad(before.PeakIngress, 1), formatLoad(after.PeakIngress, 1))
 	switch {
 	case math.IsInf(fit.MaxWorkloadMultiple, 1):

@@ -127,7 +127,9 @@ func newClusterPlanJSON(p *plan.Plan) ClusterPlanJSON {
 
 // JSON returns the report in the form that is encoded as JSON.
 func (p *Planner) JSON() RecommendationJSON {
-	a, peak, c := &p.Recommendation, p.peakDemand(), p.InstanceCatalogue
+	a := &p.Recommendation
+	peak := p.peakDemand()
+	c := p.InstanceCatalogue
 	verdict := p.verdict()
 	j := RecommendationJSON{
 		Headline: strings.TrimSpace(verdict.Headline + " " + verdict.Details), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, PeakBytesPerSecond: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
@@ -167,7 +169,8 @@ func (p *Planner) JSON() RecommendationJSON {
 }
 
 func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
-	a, peak := &p.Recommendation, p.peakDemand()
+	a := &p.Recommendation
+	peak := p.peakDemand()
 	for i := range a.Plans {
 		entry := newClusterPlanJSON(&a.Plans[i])
 		saturated := a.Plans[i].FirstToSaturate(&peak)
@@ -208,9 +211,12 @@ type ClusterJSON struct {
 }
 
 func (c *Cluster) capacityJSON() ClusterJSON {
-	a, q := c.assess(), c.PlanningRequest
-	usages, load := a.Usages, float64(q.Demand.PeakIngress)
-	bottleneck, firstSaturated := plan.FirstToExceedMaxUtilization(usages), plan.FirstToSaturate(usages)
+	a := c.assess()
+	q := c.PlanningRequest
+	usages := a.Usages
+	load := float64(q.Demand.PeakIngress)
+	bottleneck := plan.FirstToExceedMaxUtilization(usages)
+	firstSaturated := plan.FirstToSaturate(usages)
 	withHeadroom := min(bottleneck.SafeGrowthFactor(), firstClusterLimit(a.Limits).Traffic)
 	j := ClusterJSON{
 		BrokerCount: c.brokerCount(), PeakBytesPerSecond: load, Capacity: load * a.Limits[0].Traffic, LimitedBy: a.Limits[0].Name, MaxBytesPerSecond: load * withHeadroom,

@@ -46,7 +46,8 @@ func (p *PeakPage) Verdict() result.Verdict {
 
 // uncertainties returns a sentence on each reason why the answer could be wrong.
 func (p *PeakPage) uncertainties() []string {
-	a, sentences := p.Answer, []string{}
+	a := p.Answer
+	sentences := []string{}
 	if p.guessedHardware() != nil {
 		sentences = append(sentences, "The traffic exceeds a limit of hardware that the scenario does not specify.")
 	}
@@ -94,7 +95,8 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 	isHealthy := len(spec.Faults) == 0
 	isAutoscaled := slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil })
 	for i := range spec.Objectives {
-		o, isCovered := &spec.Objectives[i], false
+		o := &spec.Objectives[i]
+		isCovered := false
 		isUpperBound := (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) && o.Aggregate != scenario.AggregateProbability
 		switch name, _ := result.SplitMetricName(o.Metric); name {
 		case metricname.DiskUsed:
@@ -189,7 +191,8 @@ func (p *PeakPage) headline() string {
 }
 
 func (p *PeakPage) details() (sentences []string) {
-	a, load := p.Answer, p.PlanningRequest.Demand.PeakIngress
+	a := p.Answer
+	load := p.PlanningRequest.Demand.PeakIngress
 	add := func(text string, args ...any) { sentences = append(sentences, fmt.Sprintf(text, args...)) }
 	add("The peak load on %s goes from %s to %s.", describeBrokers(p.brokerCount(), p.hardwareName(a.Today)), formatLoad(load, 1), formatLoad(load, a.Traffic.Factor))
 	if t := a.Today.Trial; t != nil && t.Failure != "" {
@@ -284,7 +287,8 @@ func (p *PeakPage) money(amount float64) string {
 }
 
 func (p *PeakPage) keyFigures() []render.CapacityFigure {
-	a, load := p.Answer, p.PlanningRequest.Demand.PeakIngress
+	a := p.Answer
+	load := p.PlanningRequest.Demand.PeakIngress
 	figures := []render.CapacityFigure{{Label: "Peak load", Value: formatLoad(load, a.Traffic.Factor), Note: formatLoad(load, 1) + " today"}}
 	if len(a.Today.Limits) > 0 {
 		figures = append(figures, render.CapacityFigure{Label: "Holds up to", Value: formatMultiple(a.Today.Limits[0].Traffic), Note: a.Today.Limits[0].Name})
@@ -314,7 +318,8 @@ func (p *PeakPage) limitChart() *plot.BarChart {
 	chart := &plot.BarChart{Title: "What breaks first", Caption: "The multiple of today's traffic at which each limit is reached."}
 	bars := plot.BarColumn{Title: "traffic", FullScale: factor}
 	add := func(name string, emphasis plot.Emphasis, traffic float64, label string) {
-		chart.Rows, bars.Bars = append(chart.Rows, plot.BarRow{Name: name, Emphasis: emphasis}), append(bars.Bars, plot.Bar{Value: traffic, Label: label})
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: name, Emphasis: emphasis})
+		bars.Bars = append(bars.Bars, plot.Bar{Value: traffic, Label: label})
 	}
 	add("requested traffic", plot.EmphasisRejected, factor, format.Number(factor)+"x")
 	for _, l := range p.shownLimits() {
@@ -325,7 +330,8 @@ func (p *PeakPage) limitChart() *plot.BarChart {
 }
 
 func (p *PeakPage) limitSection() render.CapacitySection {
-	s, shown := render.CapacitySection{Title: "What breaks first"}, p.shownLimits()
+	s := render.CapacitySection{Title: "What breaks first"}
+	shown := p.shownLimits()
 	for _, l := range shown {
 		text := fmt.Sprintf("%s, %s used today. %s", format.Capitalize(l.Name), format.WholePercent(l.Used), l.Evidence)
 		if l.IsDiskSpace() && p.Answer.Traffic.Factor > 1 {
@@ -356,7 +362,8 @@ func (p *PeakPage) allLimitsSection() render.CapacitySection {
 }
 
 func (p *PeakPage) assumptionSection() render.CapacitySection {
-	s, catalogues := render.CapacitySection{Title: "Assumptions"}, []*plan.Catalogue{p.Answer.Today.Catalogue}
+	s := render.CapacitySection{Title: "Assumptions"}
+	catalogues := []*plan.Catalogue{p.Answer.Today.Catalogue}
 	addNotef(&s, "The limits are those of a healthy cluster, without headroom, with all producers at their peak.")
 	if p.HasAssumedGroups {
 		addNotef(&s, "The groups of --groups count as load on the brokers. Their own limits are unknown.")

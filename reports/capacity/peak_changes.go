@@ -40,7 +40,8 @@ func (p *PeakPage) describeChange(c *peak.Cluster) []string {
 
 func (p *PeakPage) describeBrokerChanges(c *peak.Cluster) (sentences []string) {
 	today := p.Answer.Today
-	was, is := today.Hardware(), c.Hardware()
+	was := today.Hardware()
+	is := c.Hardware()
 	add := func(applies bool, text string, args ...any) {
 		if applies {
 			sentences = append(sentences, fmt.Sprintf(text, args...))
@@ -55,7 +56,8 @@ func (p *PeakPage) describeBrokerChanges(c *peak.Cluster) (sentences []string) {
 		add(p.Answer.Traffic.For > 0 && c.Price.BrokersAfterwards < c.Brokers(), "After the peak, go down to %d brokers.", c.Price.BrokersAfterwards)
 		return append(sentences, c.PlatformNotes...)
 	}
-	isNewType, isVolume := is.InstanceType() != was.InstanceType(), c.Catalogue.Quotas(is).VolumeSize > 0
+	isNewType := is.InstanceType() != was.InstanceType()
+	isVolume := c.Catalogue.Quotas(is).VolumeSize > 0
 	add(isNewType, "Change the brokers from %s to %s.", was.InstanceType(), is.InstanceType())
 	add(c.Brokers() != today.Brokers(), "Go from %d to %d brokers, and rebalance the partitions.", today.Brokers(), c.Brokers())
 	add(c.Brokers() == today.Brokers() && c.Spec.Clusters[0].BalancedLeaders != today.Spec.Clusters[0].BalancedLeaders, "Balance the partitions and leaders over the brokers.")
@@ -128,7 +130,8 @@ func describeClientChanges(was, is *scenario.Spec) []string {
 func optionName(i int) string { return "Option " + strconv.Itoa(i+1) }
 
 func (p *PeakPage) changeSection() render.CapacitySection {
-	a, s := p.Answer, render.CapacitySection{Title: "Changes that make it hold"}
+	a := p.Answer
+	s := render.CapacitySection{Title: "Changes that make it hold"}
 	var options [][]string
 	for _, c := range a.Changes {
 		options = append(options, p.describeChange(c))
@@ -271,12 +274,14 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 	var clusters []*peak.Cluster
 	var steps []render.CapacityStep
 	for _, other := range p.Answer.Providers {
-		c, title := other.Cluster, other.Catalogue.Title
+		c := other.Cluster
+		title := other.Catalogue.Title
 		if c == nil {
 			notes = append(notes, strings.TrimSpace("No cluster of "+title+" was found that holds. "+other.Catalogue.UnsupportedReason(&p.PlanningRequest.Demand)))
 			continue
 		}
-		names, clusters = append(names, other.Catalogue.Provider), append(clusters, c)
+		names = append(names, other.Catalogue.Provider)
+		clusters = append(clusters, c)
 		own := p.describeChange(c)
 		if len(p.Answer.Changes) > 0 {
 			first := p.describeChange(p.Answer.Changes[0])
@@ -288,7 +293,8 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 		}
 	}
 	s := p.comparisonSection("Other providers", names, clusters)
-	s.Steps, s.Notes = steps, notes
+	s.Steps = steps
+	s.Notes = notes
 	if len(clusters) > 0 {
 		addNotef(&s, "The prices leave out the migration and the people who operate the cluster.")
 	}

@@ -66,7 +66,8 @@ func outageName(o *peak.Outage) string {
 }
 
 func (p *PeakPage) outageSection() render.CapacitySection {
-	a, s := p.Answer, render.CapacitySection{Title: "If a broker is patched or a zone fails during the peak"}
+	a := p.Answer
+	s := render.CapacitySection{Title: "If a broker is patched or a zone fails during the peak"}
 	outages := slices.DeleteFunc(slices.Clone(a.Outages), func(o peak.Outage) bool { return o.Trial == nil })
 	if len(outages) < len(a.Outages) {
 		addNotef(&s, "Not simulated, because %s.", cmp.Or(p.NotSimulatedReason, "--no-proof was given"))
@@ -120,7 +121,8 @@ func (p *PeakPage) outageWarnings(o *peak.Outage) []scenario.Problem {
 
 // describeResync calculates how long the returning brokers need to catch up if the load stays at its peak.
 func (p *PeakPage) describeResync(o *peak.Outage) string {
-	c, d := p.Answer.Recommended(), p.PlanningRequest.Demand.Scaled(p.Answer.Traffic.Factor)
+	c := p.Answer.Recommended()
+	d := p.PlanningRequest.Demand.Scaled(p.Answer.Traffic.Factor)
 	b := plan.CapacityWithLimits(c.Catalogue, c.Hardware())
 	if b.HasManagedStorage {
 		return format.Missing

@@ -93,7 +93,8 @@ func (p *Planner) ExceededGroupLimit() *plan.Limit {
 
 // groupLimitVerdict returns the verdict if a consumer group cannot keep up on the best plan.
 func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.CapacityReport {
-	load, fix := p.Request.Demand.PeakIngress, "Add partitions and consumers, or process records faster."
+	load := p.Request.Demand.PeakIngress
+	fix := "Add partitions and consumers, or process records faster."
 	if l.Kind == plan.HotPartition {
 		fix = "Spread the keys more evenly, or process records faster. More processing.threads also help, but give up the order of a key's records."
 	} else if l.Kind == plan.ClientQuota {
@@ -174,12 +175,18 @@ func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
 
 // describeHeadroom gives the safe capacity of the best plan, and how long it lasts.
 func (p *Planner) describeHeadroom() string {
-	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
-	limit, growth := best.FirstToReachLimit(&peak), p.Request.MonthlyGrowth
-	factor, disk, caveat, subject := limit.SafeGrowthFactor(), "", "", "These brokers"
+	best := &p.Recommendation.Plans[0]
+	peak := p.peakDemand()
+	limit := best.FirstToReachLimit(&peak)
+	growth := p.Request.MonthlyGrowth
+	factor := limit.SafeGrowthFactor()
+	disk := ""
+	caveat := ""
+	subject := "These brokers"
 	if best.Disk.Volume != nil {
 		disk = "At this load, each broker needs " + describeDisk(best.Disk) + describeRoomForLostBroker(&p.Request.Demand, new(best.BrokerCapacity()), best.Brokers) + ". "
-		caveat, subject = ", even with upgraded volumes", "Volumes cost more as the load grows, but the same brokers"
+		caveat = ", even with upgraded volumes"
+		subject = "Volumes cost more as the load grows, but the same brokers"
 	}
 	if factor < 1.02 {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
@@ -232,7 +239,8 @@ func objectiveExpressions(objectives []result.ObjectiveResult, verdicts ...resul
 
 // keyFigures returns the size, price, load and capacity of the best cluster.
 func (p *Planner) keyFigures() []render.CapacityFigure {
-	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
+	best := &p.Recommendation.Plans[0]
+	peak := p.peakDemand()
 	figures := []render.CapacityFigure{
 		{Label: "Brokers", Value: strconv.Itoa(best.Brokers), Note: best.Machine.Name + ", " + describeDisk(best.Disk)},
 		{Label: "Cost per month", Value: p.formatPrice(best.Cost.Total()), Note: p.InstanceCatalogue.Region},
@@ -251,7 +259,8 @@ func (p *Planner) keyFigures() []render.CapacityFigure {
 // describeUnsimulatedParts returns sentences, each after a space, on the parts of the plan that a
 // simulation does not cover.
 func (p *Planner) describeUnsimulatedParts() (text string) {
-	d, c := &p.Request.Demand, p.InstanceCatalogue
+	d := &p.Request.Demand
+	c := p.InstanceCatalogue
 	if d.HasStandby && len(p.SimulationOutcomes) > 0 {
 		text = " The effects of the mirror's reads during a broker or zone outage were calculated, not simulated."
 	}

@@ -24,7 +24,9 @@ func tableRow[T any](name string, items []T, cell func(*T) string) []string {
 
 // planComparisonSection returns a table that shows the best planned clusters side by side.
 func (p *Planner) planComparisonSection() render.CapacitySection {
-	s, plans, peak := render.CapacitySection{Title: "Plans"}, p.Recommendation.Plans, p.peakDemand()
+	s := render.CapacitySection{Title: "Plans"}
+	plans := p.Recommendation.Plans
+	peak := p.peakDemand()
 	addRow := func(name string, cell func(*plan.Plan) string) {
 		s.Table = append(s.Table, tableRow(name, plans, cell))
 	}
@@ -58,7 +60,8 @@ func (p *Planner) planComparisonSection() render.CapacitySection {
 
 // explainBrokerCount gives the reason why the best plan cannot have fewer brokers.
 func (p *Planner) explainBrokerCount() string {
-	best, d := &p.Recommendation.Plans[0], &p.Request.Demand
+	best := &p.Recommendation.Plans[0]
+	d := &p.Request.Demand
 	switch {
 	case len(p.SimulationOutcomes) > 0 && len(p.SimulationOutcomes[0].EarlierFailures) > 0:
 		return fmt.Sprintf("Smaller %s clusters failed the simulation.", best.Machine.Name)
@@ -75,7 +78,8 @@ func (p *Planner) explainBrokerCount() string {
 // describeTradeOff compares an alternative plan with the best plan in price, broker count and
 // the load at which it is overloaded.
 func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
-	extra, direction := other.Cost.Total()-best.Cost.Total(), "more"
+	extra := other.Cost.Total() - best.Cost.Total()
+	direction := "more"
 	if extra < 0 {
 		direction = "less"
 	}
@@ -87,7 +91,8 @@ func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 		text += ". It has fewer brokers, so each failure has more impact"
 	}
 	peak := p.peakDemand()
-	bestFactor, otherFactor := best.FirstToReachLimit(&peak).SafeGrowthFactor(), other.FirstToReachLimit(&peak).SafeGrowthFactor()
+	bestFactor := best.FirstToReachLimit(&peak).SafeGrowthFactor()
+	otherFactor := other.FirstToReachLimit(&peak).SafeGrowthFactor()
 	if ratio := otherFactor / bestFactor; ratio > 1.1 || ratio < 0.9 {
 		text += fmt.Sprintf(". Its safe capacity is %s, compared with %s for %s",
 			formatLoad(peak.PeakIngress, otherFactor), formatLoad(peak.PeakIngress, bestFactor), best.Machine.Name)
@@ -115,7 +120,8 @@ func (p *Planner) loadRangeSection() render.CapacitySection {
 
 // autoscalerSection returns the recommended KEDA settings if the consumer groups are autoscaled.
 func (p *Planner) autoscalerSection() render.CapacitySection {
-	s, d := render.CapacitySection{Title: "Autoscaler"}, p.peakDemand()
+	s := render.CapacitySection{Title: "Autoscaler"}
+	d := p.peakDemand()
 	if d.Autoscaled {
 		x := p.Recommendation.Plans[0].KEDASettings(&d)
 		addNotef(&s, "Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true.", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
@@ -126,7 +132,8 @@ func (p *Planner) autoscalerSection() render.CapacitySection {
 
 // growthSection lists the limits that the best plan reaches as the load grows, lowest first.
 func (p *Planner) growthSection() render.CapacitySection {
-	a, peak := &p.Recommendation, p.peakDemand()
+	a := &p.Recommendation
+	peak := p.peakDemand()
 	type limit struct {
 		factor float64
 		text   string
@@ -154,7 +161,8 @@ func (p *Planner) growthSection() render.CapacitySection {
 
 // operationsSection returns how long it takes to add, replace and restart brokers.
 func (p *Planner) operationsSection() render.CapacitySection {
-	a, s := &p.Recommendation, render.CapacitySection{Title: "Reassignment and recovery times", IsDetail: true}
+	a := &p.Recommendation
+	s := render.CapacitySection{Title: "Reassignment and recovery times", IsDetail: true}
 	if p.InstanceCatalogue.HasManagedStorage() {
 		return s
 	}
@@ -180,13 +188,17 @@ func addBrokerReplacementNote(s *render.CapacitySection, m plan.ReassignmentEsti
 // otherInstanceTypesSection explains why each of the other instance types was not chosen. For types
 // that would work but cost more, it gives only their number and the highest extra cost.
 func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
-	a, extraCosts := &p.Recommendation, []float64(nil)
+	a := &p.Recommendation
+	var extraCosts []float64
 	s := render.CapacitySection{Title: "Instance types", Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
 	if len(a.Plans) > 0 {
-		s.Title, s.IsDetail, s.Table[0][3] = "Other instance types", true, "with only "+format.Count(a.Plans[0].Brokers, "broker")
+		s.Title = "Other instance types"
+		s.IsDetail = true
+		s.Table[0][3] = "with only " + format.Count(a.Plans[0].Brokers, "broker")
 	}
 	for i := range a.Alternatives {
-		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
+		x := &a.Alternatives[i].Plan
+		bottleneck := &a.Alternatives[i].BottleneckAtBestPlanSize
 		extra := x.Cost.Total()/a.Plans[0].Cost.Total() - 1
 		if bottleneck.FractionOfAllowedLoad() <= 1 {
 			extraCosts = append(extraCosts, extra)
@@ -212,7 +224,8 @@ func describeUtilization(u *plan.ResourceUsage) string {
 // awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and
 // why they differ from the plan. It is empty for a type that MSK does not offer.
 func (p *Planner) awsGuidanceSection() render.CapacitySection {
-	a, s := &p.Recommendation, render.CapacitySection{Title: "What AWS recommends for this instance type", IsDetail: true}
+	a := &p.Recommendation
+	s := render.CapacitySection{Title: "What AWS recommends for this instance type", IsDetail: true}
 	if a.Plans[0].Machine.MSK == nil {
 		return s
 	}
@@ -238,7 +251,8 @@ func compressionSection(spec *scenario.Spec) render.CapacitySection {
 
 // assumptionsSection lists the values that were assumed because the user did not specify them.
 func (p *Planner) assumptionsSection() render.CapacitySection {
-	d, s := &p.Request.Demand, compressionSection(p.Spec)
+	d := &p.Request.Demand
+	s := compressionSection(p.Spec)
 	if p.ReplicationFactorReason != "" {
 		addNotef(&s, "The plan uses %s (--copies).", p.ReplicationFactorReason)
 	}
@@ -262,7 +276,8 @@ func (p *Planner) assumptionsSection() render.CapacitySection {
 // least certain input of a plan is the CPU time per MB transferred, so the worst case uses the
 // highest value ever observed for it.
 func (p *Planner) describeCPUUncertainty() string {
-	peak, best := p.peakDemand(), &p.Recommendation.Plans[0]
+	peak := p.peakDemand()
+	best := &p.Recommendation.Plans[0]
 	b := best.BrokerCapacity()
 	usual := b.CPUPerMB
 	b.CPUPerMB = plan.WorstCaseCPUPerMB(usual)

@@ -123,7 +123,8 @@ func (p *Planner) providersSection() render.CapacitySection {
 	s := render.CapacitySection{Title: "Providers", Table: [][]string{{"", "per month", "with savings", "simulation", "brokers"}}, Notes: []string{p.describeWorkload()}}
 	hasSavings := false
 	for _, x := range p.Providers {
-		c, best := x.InstanceCatalogue, x.BestPlan()
+		c := x.InstanceCatalogue
+		best := x.BestPlan()
 		if best == nil {
 			s.Notes = append(s.Notes, cmp.Or(c.UnsupportedReason(&x.Request.Demand), c.Title+" has no cluster that can carry the load."))
 			continue
@@ -254,7 +255,8 @@ func (p *Planner) pricesSection() render.CapacitySection {
 func describePrices(catalogues ...*plan.Catalogue) []string {
 	var regions, dates, caveats []string
 	for _, c := range catalogues {
-		regions, dates = append(regions, c.Region), append(dates, c.PriceDate)
+		regions = append(regions, c.Region)
+		dates = append(dates, c.PriceDate)
 		if c.Unconfirmed != "" {
 			caveats = append(caveats, c.Unconfirmed)
 		}

@@ -75,21 +75,30 @@ func (p *Planner) PlanSafetyOptions(varySettings bool) error {
 	if err != nil {
 		return err
 	}
-	keep, planned := func(*plan.Demand) {}, &p.Request.Demand
-	p.isDecisionPage, p.unavailableOptions = varySettings, map[safetyChoice]string{}
+	keep := func(*plan.Demand) {}
+	planned := &p.Request.Demand
+	p.isDecisionPage = varySettings
+	p.unavailableOptions = map[safetyChoice]string{}
 	p.addSafetyOption(&SafetyOption{Name: "planned"}, keep)
 	if varySettings {
 		acks, overrides := otherAcks(spec)
 		p.addSafetyOption(&SafetyOption{Name: "acks=" + acks, choice: acksChoice, plannedName: "acks=all, which waits for the replicas", isSafer: acks == "all", overrides: overrides}, keep)
 		current := int(math.Round(planned.ReplicationFactor))
-		replicas, o := 3, &SafetyOption{Name: "three replicas", choice: replicasChoice, plannedName: format.Count(current, "replica"), isSafer: current < 3}
+		replicas := 3
+		o := &SafetyOption{Name: "three replicas", choice: replicasChoice, plannedName: format.Count(current, "replica"), isSafer: current < 3}
 		if current == 3 {
 			replicas, o.Name, o.plannedName = 2, "two replicas", o.Name
 		}
 		o.overrides = replicaOverrides(spec, replicas)
-		p.addSafetyOption(o, func(d *plan.Demand) { d.ReplicationFactor, d.MinBrokers = float64(replicas), replicas })
+		p.addSafetyOption(o, func(d *plan.Demand) {
+			d.ReplicationFactor = float64(replicas)
+			d.MinBrokers = replicas
+		})
 		p.addSafetyOption(&SafetyOption{Name: "one zone", choice: zonesChoice, plannedName: "three zones"},
-			func(d *plan.Demand) { d.Zones, d.ToleratedFailure = 1, min(d.ToleratedFailure, plan.BrokerLost) })
+			func(d *plan.Demand) {
+				d.Zones = 1
+				d.ToleratedFailure = min(d.ToleratedFailure, plan.BrokerLost)
+			})
 	}
 	o := &SafetyOption{Name: "standby", choice: standbyChoice, isSafer: !planned.HasStandby}
 	if planned.HasStandby {
@@ -130,7 +139,9 @@ func replicaOverrides(spec *scenario.Spec, replicas int) (overrides []scenario.O
 func (p *Planner) addSafetyOption(o *SafetyOption, change func(*plan.Demand)) {
 	o.planner = *p
 	o.planner.Request = new(*p.Request)
-	d, best, c := &o.planner.Request.Demand, p.BestPlan(), p.InstanceCatalogue
+	d := &o.planner.Request.Demand
+	best := p.BestPlan()
+	c := p.InstanceCatalogue
 	change(d)
 	if *d != p.Request.Demand {
 		d.MinBrokers = max(d.MinBrokers, p.brokersRequiredBySimulation())
@@ -181,7 +192,8 @@ func (p *Planner) SimulateSafetyOptions(evaluate ScenarioEvaluator, all bool) (i
 	for _, simulate := range stages {
 		for i := range p.SafetyOptions {
 			if err := simulate(&p.SafetyOptions[i], evaluateOnce); err != nil {
-				p.SafetyOptions[i].Problem, isComplete = err.Error(), false
+				p.SafetyOptions[i].Problem = err.Error()
+				isComplete = false
 			}
 		}
 	}
@@ -253,7 +265,8 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 	isBound := math.IsNaN(withoutHumanError.Mean)
 	lost := metricMean(set, metricname.RecordsAcked) * result.Figure(math.Pow(10, -withoutHumanError.Mean))
 	if isBound {
-		withoutHumanError.Mean, lost = withoutHumanError.CI95.Low, 0
+		withoutHumanError.Mean = withoutHumanError.CI95.Low
+		lost = 0
 	}
 	o.Durability = &Durability{
 		result.Figure(withoutHumanError.Mean), isBound, metricMean(set, metricname.DurabilityAckedNines),
@@ -266,7 +279,8 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 func describeCoverageWithoutHumanError(y result.YearlyResult) string {
 	i := slices.IndexFunc(y.Covered, func(s result.FailureScope) bool { return s.Failure == result.HumanError })
 	if i >= 0 {
-		y.LeftOut, y.Covered = append(slices.Clip(y.LeftOut), y.Covered[i]), slices.Concat(y.Covered[:i], y.Covered[i+1:])
+		y.LeftOut = append(slices.Clip(y.LeftOut), y.Covered[i])
+		y.Covered = slices.Concat(y.Covered[:i], y.Covered[i+1:])
 	}
 	return y.DescribeCoverage()
 }

@@ -14,7 +14,8 @@ import (
 
 // safetySection shows the price, durability, RPO and RTO of the safety options side by side.
 func (p *Planner) safetySection() render.CapacitySection {
-	s, options := render.CapacitySection{Title: "The price of safety", IsWide: true}, p.SafetyOptions
+	s := render.CapacitySection{Title: "The price of safety", IsWide: true}
+	options := p.SafetyOptions
 	if len(options) == 0 {
 		return s
 	}
@@ -73,11 +74,13 @@ func (p *Planner) describeStandbyCost(o *SafetyOption) string {
 	if !o.isSafer {
 		with = p.BestPlan()
 	}
-	cluster, mirror := math.Round(with.Cost.PriceOf(plan.CostStandby)), math.Round(with.Cost.PriceOf(plan.CostMirror))
+	cluster := math.Round(with.Cost.PriceOf(plan.CostStandby))
+	mirror := math.Round(with.Cost.PriceOf(plan.CostMirror))
 	transfer := with.Cost.PriceOf(plan.CostRegionTransfer) + with.Cost.PriceOf(plan.CostStandbyZoneTransfer)
 	rest := math.Abs(p.extraCostOf(o)) - cluster - mirror - transfer
 	if math.Abs(rest) <= 2 { // Absorb rounding errors, so that the parts add up.
-		transfer, rest = transfer+rest, 0
+		transfer += rest
+		rest = 0
 	}
 	text := fmt.Sprintf("The standby costs %s for a second cluster, %s for data transfer and %s for the servers that copy the data.",
 		p.formatPrice(cluster), p.formatPrice(transfer), p.formatPrice(mirror))

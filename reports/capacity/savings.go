@@ -66,7 +66,8 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 		return s
 	}
 	c := steps[0].Plan.Catalogue
-	from, to := format.Money(steps[0].Plan.Cost.Total()+steps[0].Saving, c.Currency), format.Money(steps[len(steps)-1].Plan.Cost.Total(), c.Currency)
+	from := format.Money(steps[0].Plan.Cost.Total()+steps[0].Saving, c.Currency)
+	to := format.Money(steps[len(steps)-1].Plan.Cost.Total(), c.Currency)
 	s.Title = title + " per month"
 	if from != to {
 		s.Title = fmt.Sprintf("%s: from %s to %s per month", title, from, to)
@@ -90,7 +91,8 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 func savingsJSON(req *plan.SizingRequest, steps []plan.SavingStep) (all []ClusterPlanJSON) {
 	for i := range steps {
 		entry := newClusterPlanJSON(&steps[i].Plan)
-		entry.Step, entry.Saving = i+1, steps[i].Saving
+		entry.Step = i + 1
+		entry.Saving = steps[i].Saving
 		if steps[i].Kind == plan.Autoscaling {
 			entry.Saving = steps[i].ConsumerSaving
 		}
@@ -124,7 +126,9 @@ func (p *Planner) savingsSection() render.CapacitySection {
 
 // tradeoffsSection lists the savings that relax a requirement or rest on an assumption.
 func (p *Planner) tradeoffsSection() render.CapacitySection {
-	s, cost, d := render.CapacitySection{Title: "Other savings per month, each on its own"}, &p.BestPlan().Cost, &p.Request.Demand
+	s := render.CapacitySection{Title: "Other savings per month, each on its own"}
+	cost := &p.BestPlan().Cost
+	d := &p.Request.Demand
 	if saved := cost.Consumers * (1 - d.MeanToPeakRatio); saved >= 1 && !p.Request.CanAutoscale {
 		addNotef(&s, "Save %s on the consumers' machines if they are autoscaled.", p.formatPrice(saved))
 	}
@@ -141,12 +145,14 @@ func (p *Planner) ApplySavings() {
 		kind := p.Recommendation.Savings[i].Kind
 		req.Demand = p.InstanceCatalogue.ApplySaving(&req, req.Demand, kind)
 		if kind == plan.Compression {
-			req.UncompressedShare, p.DailyLoad.Peak = 0, req.Demand.PeakIngress
+			req.UncompressedShare = 0
+			p.DailyLoad.Peak = req.Demand.PeakIngress
 		}
 		if kind == plan.TieredStorage {
 			p.DailyLoad.LocalRetention = req.Demand.SuggestedLocalRetention()
 		}
 	}
-	p.Request, p.AppliedSavings = &req, p.Recommendation.Savings
+	p.Request = &req
+	p.AppliedSavings = p.Recommendation.Savings
 	p.Recommendation = p.InstanceCatalogue.Recommend(&req)
 }

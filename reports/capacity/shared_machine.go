@@ -26,7 +26,8 @@ func (c *Cluster) explainSharedMachine(r *render.CapacityReport, spec *scenario.
 	r.HardwareGuess = hardwareGuess(spec, &u)
 	switch {
 	case r.HardwareGuess != nil:
-		r.Verdict, r.Fix = result.Inconclusive, ""
+		r.Verdict = result.Inconclusive
+		r.Fix = ""
 	case u.FractionOfAllowedLoad() > 1:
 		r.Fix = "All brokers share one machine, so more brokers do not help. Run `kafkasim plan` to find an instance type."
 	case spec.Clusters[0].Brokers[0].Omitted.Has(u.Resource.HardwareName()):

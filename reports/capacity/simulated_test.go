@@ -50,7 +50,8 @@ func simulate(t *testing.T, d *datadriven.TestData, p *Planner) (tried []string)
 // resultWithStall returns equal runs in which all consumers run throughout, with evaluated objectives.
 func resultWithStall(t *testing.T, d *datadriven.TestData, spec *scenario.Spec, seconds float64) *result.Set {
 	t.Helper()
-	runs, consumers := 6, 0
+	runs := 6
+	consumers := 0
 	d.MaybeScanArgs(t, "runs", &runs)
 	for i := range spec.Groups {
 		consumers += spec.Groups[i].InitialPodCount()

@@ -48,7 +48,9 @@ type ScenarioEvaluator func(*scenario.Spec) (*result.Set, error)
 // used up. It adds brokers to a cluster that fails its objectives and tries again. If evaluate
 // returns an error, SimulatePlans returns that error along with the outcomes so far.
 func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.PlanVerification, err error) {
-	enlargements, peak, simulate := MaxClusterEnlargements, p.peakDemand(), p.newBudgetedSimulator(evaluate)
+	enlargements := MaxClusterEnlargements
+	peak := p.peakDemand()
+	simulate := p.newBudgetedSimulator(evaluate)
 	enlarge := func(planned *plan.Plan) plan.Plan { return p.InstanceCatalogue.NextLargerPlan(planned, &peak) }
 	for i := range p.Recommendation.Plans {
 		outcome, err := proof.FindPassingPlan(p.Recommendation.Plans[i], enlargements, simulate, enlarge)
@@ -128,11 +130,14 @@ func (p *Planner) autoscaledConsumerCost(x *proof.PlanVerification) float64 {
 // correctAutoscalingSaving uses the simulated cost of the consumers from the autoscaling step on.
 func (p *Planner) correctAutoscalingSaving(price float64) {
 	p.AppliedSavings = slices.Clone(p.AppliedSavings)
-	first, previous := slices.IndexFunc(p.AppliedSavings, func(s plan.SavingStep) bool { return s.Kind == plan.Autoscaling }), 0.0
+	first := slices.IndexFunc(p.AppliedSavings, func(s plan.SavingStep) bool { return s.Kind == plan.Autoscaling })
+	previous := 0.0
 	for i := first; i >= 0 && i < len(p.AppliedSavings); i++ {
 		step := &p.AppliedSavings[i]
 		extra := price - step.Plan.Cost.Consumers
-		step.Plan.Cost.Consumers, step.ConsumerSaving, previous = price, step.ConsumerSaving-extra+previous, extra
+		step.Plan.Cost.Consumers = price
+		step.ConsumerSaving = step.ConsumerSaving - extra + previous
+		previous = extra
 	}
 }
 

@@ -92,7 +92,8 @@ type chartColumn struct {
 // utilizationChart shows the utilization of each resource, with the limit under the last load. All
 // columns must describe the same brokers.
 func utilizationChart(toleratedFailure plan.ClusterState, columns ...chartColumn) *plot.BarChart {
-	chart, scale := &plot.BarChart{Title: "Utilization of a broker at peak load"}, 1.0
+	chart := &plot.BarChart{Title: "Utilization of a broker at peak load"}
+	scale := 1.0
 	if toleratedFailure != plan.Healthy {
 		chart.Caption = "The worst case, including " + toleratedFailure.Label() + "."
 	}

@@ -67,7 +67,10 @@ func mustCompare(t *testing.T, a, b *result.Set, change ...func(*compare.Options
 }
 
 func withRegressionCheck(percent float64) func(*compare.Options) {
-	return func(o *compare.Options) { o.FailOnRegression, o.TolerancePercent = true, percent }
+	return func(o *compare.Options) {
+		o.FailOnRegression = true
+		o.TolerancePercent = percent
+	}
 }
 
 func withMetrics(patterns ...string) func(*compare.Options) {
@@ -100,7 +103,8 @@ func normalNoise(seed uint64) func(r int) float64 {
 func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	common, independent := normalNoise(1), normalNoise(2)
+	common := normalNoise(1)
+	independent := normalNoise(2)
 	short := fakeScenario{stallSeconds: func(r int) float64 { return 10 + common(r) }}
 	long := fakeScenario{stallSeconds: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
 	paired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 1, long))
@@ -159,7 +163,8 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 func TestEqualRowsAreNotTested(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	common, independent := normalNoise(1), normalNoise(3)
+	common := normalNoise(1)
+	independent := normalNoise(3)
 	scenario := func(shift float64) fakeScenario {
 		return fakeScenario{
 			stallSeconds: func(r int) float64 { return 10 + common(r) + shift*independent(r) },
@@ -239,7 +244,8 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 
 func TestRegressionGateExitCodes(t *testing.T) {
 	t.Parallel()
-	common, independent := normalNoise(1), normalNoise(2)
+	common := normalNoise(1)
+	independent := normalNoise(2)
 	stall := func(longer float64) fakeScenario {
 		return fakeScenario{stallSeconds: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) }}
 	}
@@ -333,7 +339,8 @@ func TestComparisonWarnings(t *testing.T) {
 		{"versions", func(a, _ *result.Set) { a.Version = "0.0.9" }, true},
 		{"origins", func(a, _ *result.Set) { a.Origin = result.Measured }, true},
 		{"lengths", func(a, b *result.Set) {
-			a.About.Duration, b.About.Duration = time.Minute, 2*time.Minute
+			a.About.Duration = time.Minute
+			b.About.Duration = 2 * time.Minute
 		}, true},
 		{"load", func(_, b *result.Set) {
 			m, _ := b.Metric("records.generated")
@@ -358,7 +365,8 @@ func TestComparisonWarnings(t *testing.T) {
 			m.Samples[0].Values[4] = math.NaN()
 		}, true},
 	} {
-		a, b := buildResultSet(t, 20, 1, stall), buildResultSet(t, 20, 1, long(0.1))
+		a := buildResultSet(t, 20, 1, stall)
+		b := buildResultSet(t, 20, 1, long(0.1))
 		c.change(a, b)
 		got := mustCompare(t, a, b).Warnings
 		if (len(got) > 0) != c.warns {
@@ -436,7 +444,8 @@ func TestMetricSelection(t *testing.T) {
 func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	t.Parallel()
 	w := fakeScenario{stallSeconds: func(r int) float64 { return float64(r) }, lostRecords: func(r int) float64 { return float64(r % 2) }}
-	a, b := buildResultSet(t, 6, 1, fakeScenario{stallSeconds: w.stallSeconds}), buildResultSet(t, 6, 1, w)
+	a := buildResultSet(t, 6, 1, fakeScenario{stallSeconds: w.stallSeconds})
+	b := buildResultSet(t, 6, 1, w)
 	var first, second bytes.Buffer
 	for _, to := range []*bytes.Buffer{&first, &second} {
 		if err := mustCompare(t, a, b, withRegressionCheck(0)).WriteJSON(to); err != nil {

@@ -72,10 +72,12 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 		g.Verdict = RegressionCheckFail
 		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))
 	case c.IsSameRun:
-		g.Verdict, g.Message = RegressionCheckPass, "A and B are the same run."
+		g.Verdict = RegressionCheckPass
+		g.Message = "A and B are the same run."
 	case !hasEnoughRuns:
 		g.Message = "There are too few runs to detect a regression."
 	default:
-		g.Verdict, g.Message = RegressionCheckPass, "B is not significantly worse than A"+limit+"."
+		g.Verdict = RegressionCheckPass
+		g.Message = "B is not significantly worse than A" + limit + "."
 	}
 }

@@ -142,7 +142,8 @@ func isConstant(values []float64) bool {
 // computeDifference sets the absolute and relative difference between the estimates of A and B.
 func (r *rowWithSamples) computeDifference() {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
-	r.Difference, r.RelativeChange = toFigure(b-a), toFigure(math.NaN())
+	r.Difference = toFigure(b - a)
+	r.RelativeChange = toFigure(math.NaN())
 	if r.EstimateA.IsOneSidedBound || r.EstimateB.IsOneSidedBound {
 		r.Difference = toFigure(math.NaN()) // The difference is unknown if either estimate is only a bound.
 	}

@@ -19,7 +19,8 @@ func (p *resultPair) assignVerdicts(rows []*rowWithSamples, alpha float64) {
 		r.Verdict = NoData
 		r.computeSampleSize()
 		if original := r.findRowWithSameTest(rows[:i], tested); original != nil {
-			r.DuplicateOf, originals[r] = original.Title(), original
+			r.DuplicateOf = original.Title()
+			originals[r] = original
 			continue
 		}
 		switch {
@@ -27,7 +28,8 @@ func (p *resultPair) assignVerdicts(rows []*rowWithSamples, alpha float64) {
 			r.Verdict = Equal
 		case r.SampleSize > 0:
 			r.runRankTest()
-			tested, pValues = append(tested, r), append(pValues, float64(r.PValue))
+			tested = append(tested, r)
+			pValues = append(pValues, float64(r.PValue))
 		}
 	}
 	for i, adjusted := range stats.HolmAdjustPValues(pValues) {
@@ -84,7 +86,10 @@ func (r *rowWithSamples) findRowWithSameTest(earlier, tested []*rowWithSamples) 
 // is significant, the verdict is derived again, because r's metric may improve in the other
 // direction.
 func (r *rowWithSamples) copySignificanceTestResult(original *rowWithSamples) {
-	r.PValue, r.AdjustedPValue, r.Verdict, r.rankShiftFromAToB = original.PValue, original.AdjustedPValue, original.Verdict, original.rankShiftFromAToB
+	r.PValue = original.PValue
+	r.AdjustedPValue = original.AdjustedPValue
+	r.Verdict = original.Verdict
+	r.rankShiftFromAToB = original.rankShiftFromAToB
 	if r.Verdict == Better || r.Verdict == Worse || r.Verdict == Differs {
 		r.Verdict = r.directionalVerdict()
 	}
@@ -94,11 +99,14 @@ func (r *rowWithSamples) copySignificanceTestResult(original *rowWithSamples) {
 // smaller sample, and the smallest p-value attainable with that size.
 func (r *rowWithSamples) computeSampleSize() {
 	if r.pairedDifferences != nil {
-		r.SampleSize, r.minAttainablePValue = len(r.pairedDifferences), stats.MinSignedRankP(len(r.pairedDifferences))
+		r.SampleSize = len(r.pairedDifferences)
+		r.minAttainablePValue = stats.MinSignedRankP(len(r.pairedDifferences))
 		return
 	}
-	n, m := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
-	r.SampleSize, r.minAttainablePValue = min(n, m), stats.MinMannWhitneyP(n, m)
+	n := len(result.DropNaN(r.valuesA))
+	m := len(result.DropNaN(r.valuesB))
+	r.SampleSize = min(n, m)
+	r.minAttainablePValue = stats.MinMannWhitneyP(n, m)
 }
 
 // runRankTest runs the Wilcoxon signed-rank test on paired results and the Mann-Whitney test
@@ -116,7 +124,8 @@ func (r *rowWithSamples) runRankTest() {
 		}
 		r.rankShiftFromAToB = t.Statistic - n*(n+1)/4
 		if n == 0 { // Report no difference, because every pair with both values is equal.
-			r.PValue, r.rankShiftFromAToB = toFigure(1), 0
+			r.PValue = toFigure(1)
+			r.rankShiftFromAToB = 0
 		}
 		return
 	}
@@ -160,7 +169,8 @@ func (r *rowWithSamples) directionalVerdict() Verdict {
 // and infinite if A had no losses, delay or shortfall at all.
 func (r *rowWithSamples) relativeRegression() float64 {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
-	worseBy, base := b-a, a
+	worseBy := b - a
+	base := a
 	if r.betterDirection == scenario.MoreIsBetter {
 		worseBy = a - b
 		if r.Unit == "ratio" {

@@ -55,7 +55,8 @@ func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...
 	if a.Version != b.Version {
 		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference", describeVersion(a.Version), describeVersion(b.Version))
 	}
-	durationA, durationB := a.About.Duration, b.About.Duration
+	durationA := a.About.Duration
+	durationB := b.About.Duration
 	if durationA > 0 && durationB > 0 && durationA != durationB {
 		warnf("A covers %s of load and B %s, so their counts and total times are not comparable",
 			format.Duration(durationA), format.Duration(durationB))
@@ -175,7 +176,8 @@ func (p *resultPair) minPValueFor(n int) float64 {
 func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func(string, ...any)) {
 	seen := map[string]bool{}
 	for _, r := range rows {
-		a, b := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
+		a := len(result.DropNaN(r.valuesA))
+		b := len(result.DropNaN(r.valuesB))
 		_, labels := result.SplitMetricName(r.Metric)
 		if seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
 			continue
@@ -191,7 +193,8 @@ func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func
 // cause.
 func relayResultWarnings(warnf func(string, ...any), side string, warnings []diag.Warning, repetitions int) {
 	const maxShown = 5
-	disturbed, otherCount := 0, 0
+	disturbed := 0
+	otherCount := 0
 	for _, w := range warnings {
 		if w.Kind == diag.MeasurementDisturbed {
 			disturbed++

@@ -52,7 +52,8 @@ func (c *Cluster) kafkaVersion() string {
 // brokerSettings returns the simulated settings that belong in the platform's configuration, with the
 // replication factor of topics that are created later.
 func (c *Cluster) brokerSettings() settings {
-	s, cluster := settings{"default.replication.factor": strconv.Itoa(c.Demand.MinBrokersForReplicas())}, &c.Spec.Clusters[0]
+	s := settings{"default.replication.factor": strconv.Itoa(c.Demand.MinBrokersForReplicas())}
+	cluster := &c.Spec.Clusters[0]
 	for _, x := range c.Plan.Adapter(cluster, &c.Demand).BrokerSettings(cluster) {
 		s[x.Name] = x.Value
 	}
@@ -83,7 +84,10 @@ func (s settings) configurable(rules *platform.Rules) settings {
 
 // clientProtocols reports whether any simulated client uses TLS, and whether any does not.
 func (c *Cluster) clientProtocols() (hasTLS, hasPlaintext bool) {
-	add := func(usesTLS bool) { hasTLS, hasPlaintext = hasTLS || usesTLS, hasPlaintext || !usesTLS }
+	add := func(usesTLS bool) {
+		hasTLS = hasTLS || usesTLS
+		hasPlaintext = hasPlaintext || !usesTLS
+	}
 	for i := range c.Spec.Producers {
 		add(c.Spec.Producers[i].Config.TLS)
 	}

@@ -7,7 +7,8 @@ import (
 )
 
 func TestResourceNamesAreValidAndDistinct(t *testing.T) {
-	seen, long := map[string]bool{}, strings.Repeat("a", 100)
+	seen := map[string]bool{}
+	long := strings.Repeat("a", 100)
 	for _, name := range []string{"a-b", "a.b", "a_b", "A-b", "", "__", "1st", "x\"\n${y}", long, long + "b"} {
 		got := resourceName(name)
 		if seen[got] || !regexp.MustCompile(`^[a-z][a-z0-9-]{0,38}[a-z0-9]$`).MatchString(got) {

@@ -109,7 +109,8 @@ func (c *Cluster) Terraform() []File {
 }
 
 func (c *Cluster) mskStorage() string {
-	disk, throughput := c.Plan.Disk, ""
+	disk := c.Plan.Disk
+	throughput := ""
 	if disk.Volume == nil {
 		return ""
 	}

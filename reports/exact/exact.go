@@ -69,7 +69,8 @@ func Compare(ctx context.Context, spec *scenario.Spec, set *result.Set, options 
 		return nil, nil
 	}
 	s := &study{spec: spec, options: options}
-	s.options.Progress, s.options.Cache = nil, cmp.Or(options.Cache, &models.Cache{})
+	s.options.Progress = nil
+	s.options.Cache = cmp.Or(options.Cache, &models.Cache{})
 	err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows"))
 	if err == nil {
 		err = s.simulateFlowModel(progress.BeginPhase(ctx, "simulating the windows as rates"), set.Replications)
@@ -149,7 +150,8 @@ func (s *study) startTrial(ctx context.Context, run *longRun, measured span) (*t
 	if err != nil || skip != nil {
 		return nil, err
 	}
-	t, options := &trial{excerpt: x}, s.optionsFor(modelname.Flow)
+	t := &trial{excerpt: x}
+	options := s.optionsFor(modelname.Flow)
 	t.flow, err = measure(run.spec, measured, func(part *scenario.Spec) (*result.Set, error) {
 		return models.RerunWithSamples(progress.NextPart(ctx), part, s.spec, options, run.number, run.samples)
 	})

@@ -124,20 +124,25 @@ func (r *longRun) startOfExcerpt(measured span) time.Duration {
 // newExcerpt returns the excerpt for a window of the run.
 func (r *longRun) newExcerpt(measured span) *excerpt {
 	start := r.startOfExcerpt(measured)
-	spec, whole := new(*r.spec), span{start, measured.to}
+	spec := new(*r.spec)
+	whole := span{start, measured.to}
 	x := &excerpt{spec: spec, number: r.number, start: start, samples: slices.Clone(r.samples)}
 	for i := range x.samples {
 		x.samples[i].At -= start
 	}
-	spec.Warmup, spec.Duration, spec.Drain = measured.from-start, measured.to-start, 0
+	spec.Warmup = measured.from - start
+	spec.Duration = measured.to - start
+	spec.Drain = 0
 	spec.Faults, spec.Groups = r.faultsIn(whole), r.groupsIn(whole)
-	spec.Producers, spec.Requests = slices.Clone(spec.Producers), slices.Clone(spec.Requests)
+	spec.Producers = slices.Clone(spec.Producers)
+	spec.Requests = slices.Clone(spec.Requests)
 	for i := range spec.Producers {
 		spec.Producers[i].Rate = rateIn(spec.Producers[i].Rate, whole)
 	}
 	for i := range spec.Requests {
 		q := &spec.Requests[i]
-		q.Rate, q.Rollout = rateIn(q.Rate, whole), rolloutFrom(q.Rollout, start)
+		q.Rate = rateIn(q.Rate, whole)
+		q.Rollout = rolloutFrom(q.Rollout, start)
 	}
 	if start > 0 {
 		spec.Clusters = slices.Clone(spec.Clusters)
@@ -158,7 +163,8 @@ func (r *longRun) faultsIn(period span) (faults []scenario.Fault) {
 		switch restart := period.from + earlierFaultStart; {
 		case f.At >= period.from:
 		case r.hasFailedOver(&f, restart):
-			f.At, f.Duration = restart, earlierFailoverDuration
+			f.At = restart
+			f.Duration = earlierFailoverDuration
 		case isInEffect(&f, restart):
 			if f.Duration != scenario.Forever {
 				f.Duration -= restart - f.At
@@ -242,7 +248,8 @@ func rolloutFrom(rollout *scenario.Rollout, start time.Duration) *scenario.Rollo
 
 // topicsAt returns the topics with the settings and partition counts that the faults before a time have given them.
 func (r *longRun) topicsAt(at time.Duration) []scenario.Topic {
-	topics, faults := slices.Clone(r.spec.Topics), slices.Clone(r.spec.Faults)
+	topics := slices.Clone(r.spec.Topics)
+	faults := slices.Clone(r.spec.Faults)
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	for i := range faults {
 		if f := &faults[i]; f.At < at && f.Kind.Traits().Scope == scenario.AffectsTopics {
@@ -262,7 +269,9 @@ func (r *longRun) topicsAt(at time.Duration) []scenario.Topic {
 // initial ones. It returns false if a partition is being reassigned.
 func (r *longRun) assignReplicas(topics []scenario.Topic, at time.Duration) bool {
 	initial := placement.Replicas(r.spec, rng.DeriveSeed(r.spec.Seed, uint64(r.number)))
-	assignments, partitions, hasChanged := make([][][]int, len(topics)), r.scene.Partitions, false
+	assignments := make([][][]int, len(topics))
+	partitions := r.scene.Partitions
+	hasChanged := false
 	for t := range topics {
 		for n := range topics[t].Partitions {
 			var before []int
@@ -287,7 +296,8 @@ func (r *longRun) assignReplicas(topics []scenario.Topic, at time.Duration) bool
 // replicasAt returns the brokers of a partition at a time, in their initial order as far as possible. The leader
 // comes first, unless the first replica is out of sync: an earlier fault then moves the leadership in the excerpt too.
 func replicasAt(p *playback.Partition, initial []int, at playback.Millis) []int {
-	replicas, isFirstInSync := slices.Clone(initial), true
+	replicas := slices.Clone(initial)
+	isFirstInSync := true
 	for i := range p.Replicas {
 		switch id, state := p.Replicas[i].Broker, p.Replicas[i].State.At(at); {
 		case state == playback.Unassigned:

@@ -24,7 +24,8 @@ func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
 	original := workload.NewCurve(rate, 7*scenario.Day)
 	part := workload.NewCurve(rateIn(rate, period), period.to-period.from)
 	for at := time.Duration(0); at < period.to-period.from; at += time.Second {
-		got, want := part.Rate(sim.Time(at)), original.Rate(sim.Time(period.from+at))
+		got := part.Rate(sim.Time(at))
+		want := original.Rate(sim.Time(period.from + at))
 		if !(math.Abs(float64(got/want)-1) <= 1e-3) {
 			t.Errorf("the rate at %v is %v, want %v", at, got, want)
 		}

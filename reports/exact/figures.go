@@ -122,7 +122,9 @@ func (m *comparedMetric) since(before rerun.Run, value float64) float64 {
 // limitedTo returns a scenario whose warm-up ends at the start of a period, and whose run ends with the period.
 func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 	part := new(*spec)
-	part.Warmup, part.Duration, part.Drain = period.from, period.to, 0
+	part.Warmup = period.from
+	part.Duration = period.to
+	part.Drain = 0
 	part.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.At >= period.to })
 	return part
 }
@@ -134,7 +136,8 @@ func compareFigures(trials []*trial) map[string]result.ExactFigures {
 		var flow, control, batch []float64
 		isComputed := false
 		for _, t := range trials {
-			flow, control = append(flow, t.flow[i].value), append(control, t.control[i].value)
+			flow = append(flow, t.flow[i].value)
+			control = append(control, t.control[i].value)
 			isComputed = isComputed || !t.flow[i].isOmitted
 			if t.batch != nil && !t.batch[i].isOmitted {
 				batch = append(batch, t.batch[i].value)
@@ -154,7 +157,9 @@ func (m *comparedMetric) compare(flowValues, controlValues, batchValues []float6
 	for i := range deviations {
 		deviations[i] -= flowValues[i]
 	}
-	flow, batch, deviation := summarize(flowValues), summarize(batchValues), summarize(deviations)
+	flow := summarize(flowValues)
+	batch := summarize(batchValues)
+	deviation := summarize(deviations)
 	f := result.ExactFigures{Flow: result.Figure(flow.mean), Batch: result.Figure(batch.mean)}
 	if m.Definition().Kind == scenario.DistributionMetric {
 		f.Statistic = m.StatisticName()
@@ -166,7 +171,8 @@ func (m *comparedMetric) compare(flowValues, controlValues, batchValues []float6
 	noise := noiseErrors * math.Sqrt(flow.variance/flow.count+max(flow.variance, batch.variance)/batch.count)
 	switch {
 	case isApart(flow.mean, flow.mean+deviation.mean, controlFactor, max(m.trivial, noiseErrors*math.Sqrt(deviation.variance/deviation.count))):
-		f.Batch, f.Outcome = result.UnknownFigure(), result.ExactNotReproduced
+		f.Batch = result.UnknownFigure()
+		f.Outcome = result.ExactNotReproduced
 	case !f.Flow.Known() || !f.Batch.Known():
 		f.Outcome = result.ExactNotComputed
 	case !isApart(flow.mean, batch.mean, result.ExactFactor, m.trivial):

@@ -55,7 +55,8 @@ faults:
 	if err != nil {
 		t.Fatal(err)
 	}
-	failover, later := windowOf(t, windows, 2, result.CoversStartAndEnd), windowOf(t, windows, 3, result.CoversStartAndEnd)
+	failover := windowOf(t, windows, 2, result.CoversStartAndEnd)
+	later := windowOf(t, windows, 3, result.CoversStartAndEnd)
 	checkBothModels(t, failover, "rto.consumers", 30, 40)
 	checkBothModels(t, failover, "records.duplicated.consumed", 1, 2400)
 	checkBothModels(t, failover, "records.lost.skipped", 0, 0)

@@ -133,7 +133,9 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 	for i := range buffers {
 		buffers[i] += float64(result.ExactFactor * before.atStart(r.scene.Producers[i].Buffered))
 	}
-	needed, quiet := quietTime+m.fault.Pause, time.Duration(0) // A rolling restart continues after each pause.
+	// A rolling restart continues after each pause.
+	needed := quietTime + m.fault.Pause
+	quiet := time.Duration(0)
 	// Clients discover new partitions only when they refresh their metadata, by default within 5 min.
 	if m.fault.Kind == scenario.AddPartitions {
 		needed = maxRecoveryTime
@@ -175,7 +177,8 @@ func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*ex
 	if err != nil {
 		return nil, nil, err
 	}
-	long, control := view{run.scene, measured}, view{recording.Scene, x.measured()}
+	long := view{run.scene, measured}
+	control := view{recording.Scene, x.measured()}
 	for _, find := range []func(long, control view) *result.ExactSkip{
 		run.findOtherNodes, run.findOtherBacklogs, findOtherReplicas, findOtherMembers,
 	} {
@@ -217,14 +220,16 @@ func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
 	trivialLags, trivialBuffers := r.trivialBacklogs(long.from)
 	for i := range long.Producers {
 		p := &long.Producers[i]
-		n, short := long.atStart(p.Buffered), control.atStart(control.Producers[i].Buffered)
+		n := long.atStart(p.Buffered)
+		short := control.atStart(control.Producers[i].Buffered)
 		if isApart(n, short, result.ExactFactor, trivialBuffers[i]) {
 			return skipForBacklog(result.SkipProducerBacklog, "Producer "+p.Name, n, short)
 		}
 	}
 	for i := range long.Groups {
 		g := &long.Groups[i]
-		n, short := long.atStart(g.Lag), control.atStart(control.Groups[i].Lag)
+		n := long.atStart(g.Lag)
+		short := control.atStart(control.Groups[i].Lag)
 		if isApart(n, short, result.ExactFactor, trivialLags[i]) {
 			return skipForBacklog(result.SkipConsumerBacklog, "Group "+g.Name, n, short)
 		}

@@ -90,7 +90,8 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 	if s.firstRun, err = s.recordLongRun(ctx, 0); err != nil {
 		return err
 	}
-	first, reach := 0, time.Duration(0)
+	first := 0
+	reach := time.Duration(0)
 	for i, m := range moments {
 		recovered, _ := s.firstRun.recoveryAfter(m, min(m.at+maxRecoveryTime, s.spec.Duration))
 		reach = max(reach, recovered+leadTime)
@@ -110,12 +111,14 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 // addWindows adds one window for the moments, which ends by limit. If that window is too large or cannot be
 // reproduced, it divides the moments at their longest gap instead.
 func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Duration) (err error) {
-	w, second := s.newWindow(moments, limit, maxRecoveryTime), indexAfterLongestGap(moments)
+	w := s.newWindow(moments, limit, maxRecoveryTime)
+	second := indexAfterLongestGap(moments)
 	x := s.firstRun.newExcerpt(w.span)
 	isLarge := w.to-w.from > maxWindowLength || x.work > usualWork
 	if isLarge && second == 0 {
 		w = s.newWindow(moments, limit, shortRecoveryTime)
-		x, isLarge = s.firstRun.newExcerpt(w.span), false
+		x = s.firstRun.newExcerpt(w.span)
+		isLarge = false
 	}
 	w.skip = s.checkSize(x)
 	if w.skip == nil && !isLarge {
@@ -137,7 +140,8 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 	s.windows = append(s.windows, w)
 	if w.skip == nil {
 		// The long run is repeated up to the start and up to the end of the window, on average half of it each time.
-		s.batchWork, s.flowWork = s.batchWork+x.work, s.flowWork+s.firstRun.work
+		s.batchWork += x.work
+		s.flowWork += s.firstRun.work
 	}
 	return nil
 }
@@ -147,7 +151,8 @@ func (s *study) newWindow(moments []moment, limit, maxRecovery time.Duration) *w
 	w := &window{span: span{from: max(0, moments[0].at-leadTime)}, moments: moments}
 	for _, m := range moments {
 		if to, hasRecovered := s.firstRun.recoveryAfter(m, min(m.at+maxRecovery, limit)); to >= w.to {
-			w.to, w.isUnfinished = to, !hasRecovered
+			w.to = to
+			w.isUnfinished = !hasRecovered
 		}
 	}
 	return w
@@ -160,7 +165,8 @@ func indexAfterLongestGap(moments []moment) (index int) {
 	for i := 1; i < len(moments); i++ {
 		gap := moments[i].at - moments[i-1].at
 		if gap > longest || gap == longest && (index == 0 || i <= len(moments)/2) {
-			longest, index = gap, i
+			longest = gap
+			index = i
 		}
 	}
 	return index

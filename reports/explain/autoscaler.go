@@ -36,7 +36,8 @@ func (s situation) scalingDuringBacklog() scaling {
 			x.smallest = d.To
 		}
 		if d.To <= x.smallest && d.To != d.From {
-			x.smallest, x.hasShrunk = d.To, d.To < d.From && from-d.At <= flappingWindow
+			x.smallest = d.To
+			x.hasShrunk = d.To < d.From && from-d.At <= flappingWindow
 		}
 		end := to
 		if i+1 < len(decisions) {
@@ -130,15 +131,19 @@ func AutoscalerDecisions(spec *scenario.Spec, set *result.Set) *Explanation {
 		return nil
 	}
 	e := Explain(spec, set, worst)
-	s, peak := &e.situation, toDuration(worst.Wait.At)
+	s := &e.situation
+	peak := toDuration(worst.Wait.At)
 	e.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s.", s.group.Name,
 		format.RoundedSeconds(worst.Wait.Seconds), s.formatTime(peak))
 	e.timelineIntro = "These are the autoscaler's last decisions before the peak, and its first ones after it:"
 	e.rules = autoscalerRules(s.scalingDuringBacklog().limit.Held)
 	if worst.Wait.Seconds < MinReportedDelay.Seconds() {
-		e.Title, e.timelineIntro = "The lag of group "+s.group.Name+
-			" stayed below 1 s.", "These are its autoscaler's last decisions:"
-		e.Why, e.rules, peak = "", nil, spec.Duration
+		e.Title = "The lag of group " + s.group.Name +
+			" stayed below 1 s."
+		e.timelineIntro = "These are its autoscaler's last decisions:"
+		e.Why = ""
+		e.rules = nil
+		peak = spec.Duration
 	}
 	var decisions []result.Decision
 	decisions, e.Steps = timeline.OfAutoscaler(set, s.group.Name, peak)

@@ -70,7 +70,8 @@ func (s situation) describeReadReplica() string {
 
 // describeResource names what slowed a broker's resource down, or else whose traffic used it.
 func (s situation) describeResource(resource wait.Reason) string {
-	broker, f := s.wait.BrokerName(), s.pathFaults()
+	broker := s.wait.BrokerName()
+	f := s.pathFaults()
 	factor := map[wait.Reason]float64{wait.BrokerCPU: f.CPUFactor, wait.BrokerDisk: f.DiskFactor}[resource]
 	if factor > 0 {
 		return fmt.Sprintf("that of %s is %s times as slow as usual", cmp.Or(broker, "the broker"), format.Number(factor))
@@ -87,7 +88,8 @@ func (s situation) describeResource(resource wait.Reason) string {
 // of the users of that kind. It returns the zero value if the resource has no users.
 func mainUser(users []wait.User, resource wait.Reason) (largest wait.User) {
 	const dominantShare, dominantShareOfKind = 0.5, 2.0 / 3
-	sums, firsts := map[wait.UserKind]wait.User{}, map[wait.UserKind]wait.User{}
+	sums := map[wait.UserKind]wait.User{}
+	firsts := map[wait.UserKind]wait.User{}
 	for _, u := range users {
 		if u.Resource != resource {
 			continue
@@ -131,7 +133,8 @@ func (s situation) describeUser(u *wait.User) string {
 
 func (s situation) describeRemoteReads() string {
 	const text = "the backlog is older than the local retention, and "
-	c, readBytes := s.cluster(), s.group.Config.PartitionFetchMax
+	c := s.cluster()
+	readBytes := s.group.Config.PartitionFetchMax
 	switch {
 	case s.activeFault(scenario.ObjectStoreOutage, nil) != nil:
 		return text + "the object store is down"
@@ -169,7 +172,8 @@ func (s situation) describeFullDisk() string {
 
 // describeDiskContents names what takes up the disks of the cluster.
 func (s situation) describeDiskContents() string {
-	c, rates := s.cluster(), s.spec.PartitionWriteRatesByTopic(0)
+	c := s.cluster()
+	rates := s.spec.PartitionWriteRatesByTopic(0)
 	var largest *scenario.Topic
 	var largestBytes, totalBytes float64 // per broker, at the end of the run
 	for i := range s.spec.Topics {
@@ -181,11 +185,13 @@ func (s situation) describeDiskContents() string {
 		}
 		totalBytes += bytes
 		if largest == nil || bytes > largestBytes {
-			largest, largestBytes = t, bytes
+			largest = t
+			largestBytes = bytes
 		}
 	}
 	disk := cmp.Or(c.Brokers[0].Hardware, &scenario.Hardware{}).Disk
-	uploads, waiting := tiered.SteadyUploads(s.spec, s.topic.Cluster), s.valueInRun(metricname.TieredUploadLag)
+	uploads := tiered.SteadyUploads(s.spec, s.topic.Cluster)
+	waiting := s.valueInRun(metricname.TieredUploadLag)
 	switch {
 	case largest == nil:
 		return "it holds only internal topics"
@@ -208,7 +214,9 @@ func (s situation) describeDiskContents() string {
 
 // describeRetention formats the setting that limits a topic's size on disk.
 func describeRetention(c *scenario.TopicConfig) string {
-	prefix, age, bytes := "", c.RetentionTime, c.RetentionBytes
+	prefix := ""
+	age := c.RetentionTime
+	bytes := c.RetentionBytes
 	if c.IsTiered() {
 		prefix = "local."
 		age, bytes = c.LocalRetention()

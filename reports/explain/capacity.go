@@ -74,7 +74,8 @@ func (s situation) describeShortfall() string {
 	if l == nil {
 		return ""
 	}
-	capacity, b := float64(l.Consumers)*l.ConsumerRate, &l.Busiest
+	capacity := float64(l.Consumers) * l.ConsumerRate
+	b := &l.Busiest
 	receives := "receives " + format.RoundedRate(l.Rate*b.Share) + " and can handle only " + format.RoundedRate(l.ConsumerRate)
 	switch {
 	case l.Rate > capacity:

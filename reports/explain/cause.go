@@ -109,7 +109,8 @@ func (e *Explanation) Cause() *result.Cause {
 		c.Machines = timeline.Machines(e.eventLog)
 	}
 	if e.timelineIntro != "" {
-		c.Where, c.Title = "based on a sampled incident", e.Title+" "+e.timelineIntro
+		c.Where = "based on a sampled incident"
+		c.Title = e.Title + " " + e.timelineIntro
 	}
 	for _, step := range e.Steps {
 		c.Steps = append(c.Steps, result.TimelineEvent{At: step.At, Words: step.Description})
@@ -156,7 +157,8 @@ func (s situation) topicsWithSameCause() (topics []string) {
 			isSame = w != nil && largestEvent(w) == largestEvent(s.wait) && 2*w.Seconds >= s.wait.Seconds
 		}
 		if topic, found := result.LabelValue(m.Name, "topic"); found && isSame && !isListed[topic] {
-			topics, isListed[topic] = append(topics, topic), true
+			topics = append(topics, topic)
+			isListed[topic] = true
 		}
 	}
 	if lacksReplicas && len(topics) == 1 {

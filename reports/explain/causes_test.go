@@ -70,7 +70,8 @@ func TestCauses(t *testing.T) {
 		if strings.HasPrefix(line, "#") || fields[0] == "" {
 			continue
 		}
-		head, flags := strings.Fields(fields[0]), fields[1:]
+		head := strings.Fields(fields[0])
+		flags := fields[1:]
 		file, subject, kind := head[0], head[2], strings.TrimPrefix(head[3], "-") // name: not a metric
 		for model := range strings.SplitSeq(head[1], ",") {
 			name := strings.Join(slices.Concat([]string{file, model, subject}, flags), " | ")
@@ -171,8 +172,12 @@ func TestAutoscalerIsExplainedByDecisionsOfSameRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, builder, second := explain.Causes(spec, set)[0].Why, result.NewBuilder(set.Header), first
-	first.Waits, first.Decisions, second.Index = nil, nil, 1
+	want := explain.Causes(spec, set)[0].Why
+	builder := result.NewBuilder(set.Header)
+	second := first
+	first.Waits = nil
+	first.Decisions = nil
+	second.Index = 1
 	for _, run := range []result.Replication{first, second} {
 		if err := builder.Add(run); err != nil {
 			t.Fatal(err)

@@ -94,7 +94,9 @@ func (s situation) roundTrip() string {
 const minQueuedRoundTrips = 5
 
 func (s situation) describeRoundTrip() string {
-	rtt, c, rules := s.clientRoundTrip(), &s.producer.Config, s.producerRules()
+	rtt := s.clientRoundTrip()
+	c := &s.producer.Config
+	rules := s.producerRules()
 	switch {
 	case s.wait.Seconds < minQueuedRoundTrips*rtt.Seconds():
 		return s.roundTrip()
@@ -169,10 +171,13 @@ func (s situation) requestTimeout() (timeout time.Duration, text string) {
 }
 
 func (s situation) describeQuota() string {
-	q, name := &s.producer.Config.Quota, "producer_byte_rate"
+	q := &s.producer.Config.Quota
+	name := "producer_byte_rate"
 	rate := q.Produce
 	if s.isConsumerSide() {
-		q, name, rate = &s.group.Config.Quota, "consumer_byte_rate", s.group.Config.Quota.Fetch
+		q = &s.group.Config.Quota
+		name = "consumer_byte_rate"
+		rate = s.group.Config.Quota.Fetch
 	}
 	var limits []string
 	if rate > 0 {
@@ -185,12 +190,19 @@ func (s situation) describeQuota() string {
 }
 
 func (s situation) describeMetadataRefresh() string {
-	c, rules := &s.producer.Config, s.producerRules()
-	names, policy, minAge, backoff := s.producer.Vocabulary(), rules.Metadata, c.MetadataMinAge, c.RetryBackoff
+	c := &s.producer.Config
+	rules := s.producerRules()
+	names := s.producer.Vocabulary()
+	policy := rules.Metadata
+	minAge := c.MetadataMinAge
+	backoff := c.RetryBackoff
 	text := s.client() + " finds the new leader only by refreshing its metadata"
 	switch g := &s.group.Config; {
 	case s.isConsumerSide():
-		names, policy, minAge, backoff = s.group.Vocabulary(), s.consumerRules().Metadata, g.MetadataMinAge, g.RetryBackoff
+		names = s.group.Vocabulary()
+		policy = s.consumerRules().Metadata
+		minAge = g.MetadataMinAge
+		backoff = g.RetryBackoff
 	case rules.OnlyOnTimer:
 		return text + ", on a timer of up to " + s.producerSetting("metadata.max.age.ms", duration(c.MetadataMaxAge))
 	case rules.RefreshesAfterReconnect():

@@ -132,7 +132,8 @@ func (s situation) describeCommits() string {
 	if g.FlushesTasks() {
 		return s.groupNoun + " waits in every commit until the changelogs of its tasks and its offsets are written"
 	}
-	when, records := "after", "poll"
+	when := "after"
+	records := "poll"
 	if g.CommitTiming() == scenario.CommitBeforeProcessing {
 		when = "before"
 	}

@@ -16,7 +16,8 @@ func TestDroppedRecordsAreExplainedByTheirOwnWait(t *testing.T) {
 	for _, model := range []string{"batch", "flow"} {
 		spec, set := simulate(t, "slow-network-fills-the-buffer", model)
 		causes := explain.Causes(spec, set)
-		c, w := causes[0].Cause(), explain.Waits(set, causes)[0]
+		c := causes[0].Cause()
+		w := explain.Waits(set, causes)[0]
 		if c.Kind != "full_buffer" || c.Wait != "produce.latency{producer=p}" || w.Metric != c.Wait ||
 			w.Seconds < 0.99*set.MaxOrZero(w.Metric) || w.Parts.ByReason()[0].Reason != wait.BrokerNetwork {
 			t.Errorf("%s model: the cause is %q, with the wait %s of %g s: %v", model, c.Why, w.Metric, w.Seconds, w.Parts)

@@ -91,10 +91,12 @@ func (s situation) explain() *Explanation {
 	var d description
 	switch mapping := mappingOf(s.objectiveMetric()); {
 	case len(s.subject.Ways) > 0:
-		d, e.At = s.describeWays(), s.subject.Ways[0].First
+		d = s.describeWays()
+		e.At = s.subject.Ways[0].First
 	case s.wait != nil:
 		d = s.describeWait(mapping.reasons, true)
-		d.why, d.startsWithName = d.after(mapping.intro), d.startsWithName && mapping.intro == ""
+		d.why = d.after(mapping.intro)
+		d.startsWithName = d.startsWithName && mapping.intro == ""
 		if catchUp := s.describeRemoteCatchUp(); catchUp != "" {
 			d.add(catchUp, s.forClients(remoteReadRule))
 		}
@@ -107,7 +109,11 @@ func (s situation) explain() *Explanation {
 			e.wait = waitOf(s)
 		}
 	}
-	e.Why, e.Kind, e.rules, e.causes, e.startsWithName = d.why, d.kind, d.rules, d.causes, d.startsWithName
+	e.Why = d.why
+	e.Kind = d.kind
+	e.rules = d.rules
+	e.causes = d.causes
+	e.startsWithName = d.startsWithName
 	return e
 }
 
@@ -138,7 +144,8 @@ func (d *description) add(sentence string, rules []rule) {
 }
 
 func (d *description) append(next description) {
-	d.why, d.causes = next.after(d.why), append(d.causes, next.causes...)
+	d.why = next.after(d.why)
+	d.causes = append(d.causes, next.causes...)
 	for _, r := range next.rules {
 		if !slices.Contains(d.rules, r) {
 			d.rules = append(d.rules, r)

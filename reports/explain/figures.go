@@ -46,12 +46,14 @@ type labelledPart struct {
 // has, and returns the zero value if there is none.
 func (s situation) largestPart(metric string, keys ...string) labelledPart {
 	for _, key := range keys {
-		largest, sum := labelledPart{key: key}, 0.0
+		largest := labelledPart{key: key}
+		sum := 0.0
 		for _, m := range s.set.LabelledMetrics(metric) {
 			if value, found := result.LabelValue(m.Name, key); found && m.Mean > 0 {
 				sum += m.Mean
 				if m.Mean > largest.share {
-					largest.value, largest.share = value, m.Mean
+					largest.value = value
+					largest.share = m.Mean
 				}
 			}
 		}
@@ -201,7 +203,9 @@ func (s situation) describeDiskUse() string {
 }
 
 func (s situation) describeBrokerLoad() string {
-	rates, largest, sum := s.spec.PartitionWriteRatesByTopic(0), 0, 0.0
+	rates := s.spec.PartitionWriteRatesByTopic(0)
+	largest := 0
+	sum := 0.0
 	for i := range rates {
 		t := &s.spec.Topics[i]
 		rates[i] *= float64(t.Partitions * t.ReplicationFactor)
@@ -266,9 +270,11 @@ func (s situation) describeGroupFailovers() string {
 	var lastStart time.Duration
 	var stateful []string
 	for _, x := range s.spec.Failovers() {
-		f, g := &s.spec.Faults[x.Fault], &s.spec.Groups[x.Group]
+		f := &s.spec.Faults[x.Fault]
+		g := &s.spec.Groups[x.Group]
 		if start := f.At + f.Duration + g.Startup; last == nil || start > lastStart {
-			last, lastStart = f, start
+			last = f
+			lastStart = start
 		}
 		if g.State != nil {
 			stateful = append(stateful, g.Name)

@@ -30,11 +30,14 @@ func isCausedByProducer(w way.Way) bool {
 // mainProducerOf returns the name of the producer that has the most records with a way, or "". The duplicates of a
 // group have no producer label, so it looks for those among the writes of the producers that reach the group.
 func (s situation) mainProducerOf(x way.Count) (name string) {
-	l, base, most := parseLabels(s.subject.Metric), s.baseMetric(), 0.0
+	l := parseLabels(s.subject.Metric)
+	base := s.baseMetric()
+	most := 0.0
 	concerns := func(own labels) bool { return l.covers(s.spec, own) }
 	if base == metricname.RecordsDuplicatedConsumed && isCausedByProducer(x.Way) {
 		reaching := s.spec.ProducersReaching(findGroup(s.spec, x.Where))
-		base, concerns = metricname.RecordsDuplicatedProduced, func(own labels) bool {
+		base = metricname.RecordsDuplicatedProduced
+		concerns = func(own labels) bool {
 			return slices.ContainsFunc(reaching, func(p int) bool { return s.spec.Producers[p].Name == own.producer })
 		}
 	}
@@ -42,7 +45,8 @@ func (s situation) mainProducerOf(x way.Count) (name string) {
 		own := parseLabels(m.Name)
 		for _, other := range s.set.Ways(m.Name) {
 			if own.producer != "" && other.Way == x.Way && other.Records > most && concerns(own) {
-				name, most = own.producer, other.Records
+				name = own.producer
+				most = other.Records
 			}
 		}
 	}

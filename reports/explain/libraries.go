@@ -31,7 +31,8 @@ func (s situation) forClients(rules ...rule) (all []rule) {
 }
 
 func (s situation) variantOf(r rule) rule {
-	p, c := s.producerRules(), s.consumerRules()
+	p := s.producerRules()
+	c := s.consumerRules()
 	switch {
 	case r == fencingRule && s.cluster().HasZooKeeperSession:
 		return zooKeeperSessionRule
@@ -62,7 +63,8 @@ func (s situation) hasExhaustedRetries() bool {
 // describeExhaustedRetries names the producer's limit on retries. For a library whose backoff is in the table of
 // rules, it adds how long the retries wait in all.
 func (s situation) describeExhaustedRetries() string {
-	c, rules := &s.producer.Config, s.producerRules()
+	c := &s.producer.Config
+	rules := s.producerRules()
 	retries := min(c.Retries, math.MaxInt32)
 	if rules.Steps != clientrules.CommonSteps { // Only those steps follow rules.Backoff.
 		return s.client() + " used up its " + s.producerSetting("retries", format.Int(retries))
@@ -78,7 +80,8 @@ func (s situation) describeExhaustedRetries() string {
 }
 
 func (s situation) describeLeaderlessFailure() string {
-	c, rules := &s.producer.Config, s.producerRules()
+	c := &s.producer.Config
+	rules := s.producerRules()
 	if rules.Leaderless != clientrules.FailAfterLookups {
 		return s.client() + " does not wait for a leader, and failed the records of a partition that had none"
 	}
@@ -89,7 +92,8 @@ func (s situation) describeLeaderlessFailure() string {
 
 // describeResend describes a retry to the same leader by a producer without idempotence.
 func (s situation) describeResend() string {
-	c, v := &s.producer.Config, s.producer.Vocabulary()
+	c := &s.producer.Config
+	v := s.producer.Vocabulary()
 	retried := " and, without " + v.Cite("enable.idempotence") + ", retried a batch that the leader had already written"
 	if c.Acks != scenario.AcksAll || c.Library.ResponseTimeout == 0 || c.RequestTimeout >= s.cluster().Config.SessionTimeout {
 		return s.client() + " got no response" + retried

@@ -77,7 +77,8 @@ func recordMappings() []mappingRow {
 }
 
 func delayMappings() []mappingRow {
-	stall, lag := names(metricname.ProduceStall), names(metricname.LagTime)
+	stall := names(metricname.ProduceStall)
+	lag := names(metricname.LagTime)
 	groupPauses := []wait.Reason{wait.Rebalance, wait.DeadMember, wait.NoMember, wait.Restore}
 	return []mappingRow{
 		{names(metricname.LagRecords, metricname.LagDrain, metricname.LagCommitted, metricname.DeliveryLatency), mapping{explainedBy: lag}},

@@ -19,7 +19,8 @@ import (
 // recoveryPointParts divides the records that the standby lacks into those without a mirror, those that were still in
 // the producers and those that a mirror had not copied.
 func (s situation) recoveryPointParts() (unmirrored, unsent, uncopied float64) {
-	all, acked := s.valueInRun(metricname.RPORecords), s.valueInRun(metricname.RPOAcked)
+	all := s.valueInRun(metricname.RPORecords)
+	acked := s.valueInRun(metricname.RPOAcked)
 	if base := s.baseMetric(); base == metricname.RPOAcked || base == metricname.RPONoMirror {
 		all = acked
 	}
@@ -90,7 +91,8 @@ func (s situation) mirrorLag() (longest *wait.Wait) {
 	for _, lag := range s.peakLags() {
 		backlog := backlogAtFailure(s.spec, lag)
 		if backlog != nil && backlog.Seconds > seconds && s.isRecoveryPointFromLag() {
-			longest, seconds = lag, backlog.Seconds
+			longest = lag
+			seconds = backlog.Seconds
 		}
 	}
 	return longest
@@ -130,7 +132,8 @@ func (s situation) describeLagBelowPeak() (text string) {
 		g := findGroup(s.spec, parseLabels(lag.Metric).group)
 		for _, at := range failureTimes(s.spec, g.Cluster) {
 			if reason, seconds := lagBefore(lag.Timeline, at); seconds > longest && leadsToStandby(s.spec, g) {
-				longest, text = seconds, fmt.Sprintf("; %s was about %s behind when its cluster failed, and had spent the largest part of that time %s",
+				longest = seconds
+				text = fmt.Sprintf("; %s was about %s behind when its cluster failed, and had spent the largest part of that time %s",
 					g.Name, format.RoundedSeconds(seconds), activities()[reason])
 			}
 		}
@@ -143,14 +146,16 @@ func lagBefore(t *wait.Timeline, at time.Duration) (largest wait.Reason, seconds
 	if t == nil {
 		return "", 0
 	}
-	i, most := int(at.Seconds()/t.Step)-1, 0.0
+	i := int(at.Seconds()/t.Step) - 1
+	most := 0.0
 	for _, s := range t.Series {
 		if i < 0 || i >= len(s.Seconds) {
 			break
 		}
 		seconds += s.Seconds[i]
 		if s.Seconds[i] > most {
-			largest, most = s.Reason, s.Seconds[i]
+			largest = s.Reason
+			most = s.Seconds[i]
 		}
 	}
 	return largest, seconds

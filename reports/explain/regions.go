@@ -73,7 +73,8 @@ func (s situation) describeRelayRepeat() string {
 
 // cutLink returns the fault that separates the delayed client's region from its cluster during the wait, or nil.
 func (s situation) cutLink() *scenario.Fault {
-	here, there := s.producer.Location, s.topic.Cluster
+	here := s.producer.Location
+	there := s.topic.Cluster
 	if s.isConsumerSide() {
 		here = s.group.Location
 	}
@@ -109,7 +110,8 @@ func (s situation) describeUnmirrored() string {
 	var mirrored, clauses []string
 	for _, t := range s.destroyedTopics() {
 		var readers []string
-		hasMirror, name := false, s.spec.Topics[t].Name
+		hasMirror := false
+		name := s.spec.Topics[t].Name
 		for i := range s.spec.Groups {
 			if g := &s.spec.Groups[i]; slices.Contains(g.Topics, t) {
 				readers, hasMirror = append(readers, g.Name), hasMirror || s.spec.IsMirror(g)

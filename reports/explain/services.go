@@ -53,7 +53,8 @@ func (s situation) busiestDependency(service int) (busiest int, found bool) {
 	highest := 0.0
 	for i, calls := range s.spec.CallFanOut(service) {
 		if busy := s.busyShare(s.spec.Services[i].Name); i != service && calls > 0 && busy > highest {
-			busiest, highest = i, busy
+			busiest = i
+			highest = busy
 		}
 	}
 	return busiest, highest > 0

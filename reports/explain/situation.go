@@ -53,7 +53,8 @@ func (s situation) atOrigin() situation {
 	if s.wait == nil {
 		return s.at(parseLabels(s.subject.Metric))
 	}
-	l, o := parseLabels(s.wait.Metric), &s.wait.Origin
+	l := parseLabels(s.wait.Metric)
+	o := &s.wait.Origin
 	return s.at(labels{
 		cluster: cmp.Or(o.Cluster, l.cluster), topic: cmp.Or(o.Topic, l.topic),
 		producer: cmp.Or(o.Producer, l.producer), group: cmp.Or(o.Group, l.group),
@@ -72,8 +73,11 @@ func (s situation) withWay(x way.Count) situation {
 
 // at looks up the topic, producer and group of some labels. It completes a missing one with the first that fits.
 func (s situation) at(l labels) situation {
-	s.group, s.topicIndex, s.topic = findGroup(s.spec, l.group), -1, &scenario.Topic{}
-	named, used := labels{cluster: l.cluster, topic: l.topic}.topics(s.spec), l.topics(s.spec)
+	s.group = findGroup(s.spec, l.group)
+	s.topicIndex = -1
+	s.topic = &scenario.Topic{}
+	named := labels{cluster: l.cluster, topic: l.topic}.topics(s.spec)
+	used := l.topics(s.spec)
 	if i := slices.IndexFunc(used, func(t int) bool { return slices.Contains(named, t) }); i >= 0 {
 		s.topicIndex = used[i]
 	} else if candidates := slices.Concat(named, used); len(candidates) > 0 { // A retry topic is not in the scenario.
@@ -82,7 +86,8 @@ func (s situation) at(l labels) situation {
 	if s.topicIndex >= 0 {
 		s.topic = &s.spec.Topics[s.topicIndex]
 	}
-	s.producer, s.groupNoun = s.producerOfTopic(l.producer), s.group.Name
+	s.producer = s.producerOfTopic(l.producer)
+	s.groupNoun = s.group.Name
 	return s
 }
 
@@ -114,7 +119,8 @@ func (s situation) producersOfTopic(name string) (all []*scenario.Producer) {
 // writerOf returns the producer of a forwarding group, with the group's name and location.
 func writerOf(g *scenario.Group) *scenario.Producer {
 	p := *g.Writer
-	p.Name, p.Location = g.Name, g.Location
+	p.Name = g.Name
+	p.Location = g.Location
 	return &p
 }
 

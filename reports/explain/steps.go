@@ -77,7 +77,9 @@ func (e *Explanation) AddTimeline(log *eventlog.Log) {
 func (e *Explanation) addSteps(log *eventlog.Log, q timeline.Query) bool {
 	t, found := timeline.Of(log, q)
 	if found {
-		e.Title, e.Steps, e.eventLog = t.Title, t.Steps, log
+		e.Title = t.Title
+		e.Steps = t.Steps
+		e.eventLog = log
 	}
 	return found
 }

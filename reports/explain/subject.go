@@ -135,7 +135,8 @@ func metricsByPriority(set *result.Set) []string {
 // labels stands for its worst group, topic or caller. It returns false if the metric is 0 in all runs, or if
 // it is a delay of less than MinReportedDelay.
 func SubjectOf(spec *scenario.Spec, set *result.Set, metric string) (result.Subject, bool) {
-	base, l := baseOf(metric), parseLabels(metric)
+	base := baseOf(metric)
+	l := parseLabels(metric)
 	if subject, found := subjectOfWait(spec, set, base, l, wait.Max); found {
 		return subject, subject.Wait.Seconds >= MinReportedDelay.Seconds()
 	}
@@ -149,7 +150,8 @@ func SubjectOf(spec *scenario.Spec, set *result.Set, metric string) (result.Subj
 // that it depends on. Otherwise the subject is the objective's figure.
 func subjectOfObjective(spec *scenario.Spec, set *result.Set, index int) result.Subject {
 	o := &spec.Objectives[index]
-	subject, found := result.Subject{}, false
+	subject := result.Subject{}
+	found := false
 	if o.Alert == nil && !demandsWorseValue(o, &set.Objectives[index]) {
 		subject, found = measuredSubject(spec, set, o, set.Objectives[index].WorstGroup)
 	}
@@ -171,7 +173,9 @@ func demandsWorseValue(o *scenario.Objective, outcome *result.ObjectiveResult) b
 
 // measuredSubject returns the wait or the ways behind an objective. worstGroup is the group that fails it, or "".
 func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective, worstGroup string) (best result.Subject, found bool) {
-	base, l, statistic := baseOf(o.Metric), parseLabels(o.Metric), wait.StatisticOf(o)
+	base := baseOf(o.Metric)
+	l := parseLabels(o.Metric)
+	statistic := wait.StatisticOf(o)
 	l.group = cmp.Or(worstGroup, l.group)
 	hasPercentiles := slices.Contains([]string{
 		metricname.LagTime, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.RequestsLatency, metricname.ViewAge,
@@ -185,7 +189,8 @@ func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective
 	l.onlyForwarders = mapping.concernsForwarders
 	for _, metric := range metrics {
 		if subject, ok := subjectOfCount(spec, set, metric, l); ok && subject.Ways.Total() > best.Ways.Total() {
-			best, found = subject, true
+			best = subject
+			found = true
 		}
 	}
 	if found {
@@ -195,7 +200,8 @@ func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective
 		subject, ok := subjectOfWait(spec, set, metric, l, wait.Max)
 		if ok && len(partsWithReasons(subject.Wait, mapping.reasons)) > 0 &&
 			(!found || subject.Wait.Seconds > best.Wait.Seconds) {
-			best, found = subject, true
+			best = subject
+			found = true
 		}
 	}
 	return best, found
@@ -270,7 +276,8 @@ func addWaitOfLoss(subject *result.Subject, w *wait.Wait, countByRun []float64) 
 		from, to := w.Period()
 		*first = min(max(*first, from), to)
 	}
-	subject.Wait, subject.Run = w, w.Run
+	subject.Wait = w
+	subject.Run = w.Run
 }
 
 // minLatencyToStallRatio is the factor by which the latency must exceed the longest stall to explain a loss. The
@@ -286,7 +293,8 @@ func waitBehind(spec *scenario.Spec, set *result.Set, l labels, x *result.WaySum
 	for _, metric := range wayTable()[x.Way].follows {
 		s, found := subjectOfWait(spec, set, metric, l, wait.Max)
 		if w := set.MeasuredWait(metric, wait.Max); !found && w != nil && w.Metric == metric { // An objective has no labels.
-			s.Wait, found = w, l.covers(spec, labels{producer: w.Producer})
+			s.Wait = w
+			found = l.covers(spec, labels{producer: w.Producer})
 		}
 		// A producer that cannot keep up may have only short waits, which still show what its writes wait for.
 		isLongEnough := found && (metric != metricname.LagTime || s.Wait.Seconds >= MinReportedDelay.Seconds())
@@ -300,7 +308,8 @@ func waitBehind(spec *scenario.Spec, set *result.Set, l labels, x *result.WaySum
 // subjectOfFigure returns the subject for a metric that has neither a wait nor ways, in its worst run.
 func subjectOfFigure(set *result.Set, metric string) result.Subject {
 	subject := result.Subject{Metric: metric, Statistic: wait.Max, Objective: -1, Run: 1}
-	sign, values := 1.0, ValuesByRun(set, metric)
+	sign := 1.0
+	values := ValuesByRun(set, metric)
 	if m, _ := scenario.MetricByName(baseOf(metric)); m.Direction == scenario.MoreIsBetter {
 		sign = -1
 	}

@@ -69,7 +69,8 @@ func TestEveryEventHasSentence(t *testing.T) {
 			t.Errorf("%s has no row in events.go, or its reason has no activity", e)
 			continue
 		}
-		side, reasons := wait.Producer, wait.Reasons()
+		side := wait.Producer
+		reasons := wait.Reasons()
 		if slices.Index(reasons, e.Reason()) >= slices.Index(reasons, wait.RemoteStorage) {
 			side = wait.Consumer
 		}
@@ -81,7 +82,8 @@ func TestEveryEventHasSentence(t *testing.T) {
 		checkSentences(t, messages, string(e), result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w})
 		spec, set := tableScenario(t, "java")
 		for _, side := range []wait.Side{wait.Producer, wait.Consumer, wait.Forwarder} { // A request has no group.
-			w.Metric, w.Parts[0].Side = "requests.latency", side
+			w.Metric = "requests.latency"
+			w.Parts[0].Side = side
 			if Explain(spec, set, result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w}).Why == "" {
 				t.Errorf("%s of a request has no sentence", e)
 			}
@@ -104,7 +106,9 @@ func TestSentencesThatDependOnConditions(t *testing.T) {
 	slowReplicas := &wait.PathFaults{Replicas: wait.LinkFault{Delay: 50 * time.Millisecond}}
 	check("slow replicas", wait.SocketBuffer, wait.Path{Faults: slowReplicas}, func(*scenario.Producer) {})
 	check("one transactional producer", wait.OpenTransaction, wait.Path{}, func(p *scenario.Producer) {
-		p.Config.Transactional, p.Config.TransactionTimeout, p.CommitEvery = true, time.Minute, time.Second
+		p.Config.Transactional = true
+		p.Config.TransactionTimeout = time.Minute
+		p.CommitEvery = time.Second
 	})
 	checkRates := func(name string, offered, written float64) {
 		users := []wait.User{{

@@ -31,7 +31,8 @@ func partsWithReasons(w *wait.Wait, only []wait.Reason) []wait.ReasonPart {
 // if it is large. Evictions take the second place even with a small share, because they multiply the other delays.
 func (s situation) describeWait(only []wait.Reason, withSecond bool) description {
 	parts := partsWithReasons(s.wait, only)
-	first, total := &parts[0], s.wait.Parts.Total()
+	first := &parts[0]
+	total := s.wait.Parts.Total()
 	opening, startsWithGroup := s.openSentence(first.Events[0].State, s.wait.ShareOf(first.Seconds))
 	if startsWithGroup {
 		s.groupNoun = "it"
@@ -67,7 +68,9 @@ func (s situation) giveCause(cause string) string {
 // to report. It is the backlog that a group had when its cluster was destroyed. Earlier waits for a broker, as behind a
 // cut link, belong to it if the time of the outage is known.
 func beforeOutage(spec *scenario.Spec, w *wait.Wait) *wait.Wait {
-	before, forBrokers, keptShare := *w, wait.Parts(nil), 0.0
+	before := *w
+	var forBrokers wait.Parts
+	keptShare := 0.0
 	before.Parts = nil
 	for _, p := range w.Parts {
 		if isOutage(p.Event) {
@@ -91,7 +94,8 @@ func beforeOutage(spec *scenario.Spec, w *wait.Wait) *wait.Wait {
 // asBacklogOf marks the description of the part of a lag before an outage, if its shares differ from those of the lag.
 func (d description) asBacklogOf(spec *scenario.Spec, lag *wait.Wait) description {
 	if beforeOutage(spec, lag).Seconds < (1-minRelatedShare)*lag.Parts.Total() {
-		d.why, d.startsWithName = "before the outage, "+d.why, false
+		d.why = "before the outage, " + d.why
+		d.startsWithName = false
 	}
 	return d
 }
@@ -116,7 +120,8 @@ func (s situation) describeEvent(state wait.State) (string, []rule) {
 // openSentence returns the start of a sentence about a share of the wait, which an activity completes.
 func (s situation) openSentence(state wait.State, share float64) (opening string, startsWithGroup bool) {
 	const nearlyAll = 0.995
-	part, statistic := format.WholePercent(share), statisticName(s.wait.Statistic)
+	part := format.WholePercent(share)
+	statistic := statisticName(s.wait.Statistic)
 	if share >= nearlyAll {
 		part = "all"
 	}
@@ -142,7 +147,8 @@ func (s situation) openSentence(state wait.State, share float64) (opening string
 
 // openWriteSentence is openSentence for a stall or a produce latency.
 func (s situation) openWriteSentence(part, latency string) string {
-	leadsToLoss, length := len(s.subject.Ways) > 0, format.RoundedSeconds(s.wait.Seconds)
+	leadsToLoss := len(s.subject.Ways) > 0
+	length := format.RoundedSeconds(s.wait.Seconds)
 	switch {
 	case leadsToLoss && s.wait.Seconds < MinReportedDelay.Seconds():
 		return fmt.Sprintf("writes to %s cannot keep up, and spend %s of their time", s.topic.Name, part)

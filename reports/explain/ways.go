@@ -290,7 +290,8 @@ func redeliveryWays() map[way.Way]wayRow {
 			like(wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction),
 		way.SessionExpired: how(situation.describeExpiredSession, resumeRule),
 		way.RebalanceTimeout: how(func(s situation) string {
-			c, name := &s.group.Config, kafkaconfig.RebalanceTimeoutSetting
+			c := &s.group.Config
+			name := kafkaconfig.RebalanceTimeoutSetting
 			if c.RebalanceTimeout == c.MaxPollInterval && c.Library.RebalanceTimeout == 0 {
 				name = "max.poll.interval.ms"
 			}

@@ -101,13 +101,16 @@ func (w *wrappingWriter) writeSetFlags(flags []string) {
 // writeParagraph writes text wrapped at word boundaries. first is the prefix of the first line, and
 // rest the prefix of the other lines.
 func (w *wrappingWriter) writeParagraph(first, rest, text string) {
-	line, empty := first, true
+	line := first
+	empty := true
 	columns := utf8.RuneCountInString(first)
 	for _, word := range splitWords(text) {
 		n := utf8.RuneCountInString(word)
 		if !empty && columns+1+n > w.width {
 			w.writeLine(line)
-			line, columns, empty = rest, utf8.RuneCountInString(rest), true
+			line = rest
+			columns = utf8.RuneCountInString(rest)
+			empty = true
 		}
 		if !empty {
 			line += " "

@@ -75,7 +75,8 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 		if c.class == result.FreeFix && addsReplicasOrBrokers(c.overridesAt(c.top)) {
 			c.class = result.PaidFix
 		}
-		c.variants, c.trials = map[int]*variant{}, map[int]*trial{}
+		c.variants = map[int]*variant{}
+		c.trials = map[int]*trial{}
 	}
 	sortCandidates(all, sites[0].largestShare())
 	return all
@@ -120,8 +121,11 @@ func (c *candidate) addSite(s *site, g *goal) {
 // widenedTo returns an untried copy of a candidate that also covers further sites, or nil if they add no target.
 func (c *candidate) widenedTo(sites []*site, g *goal) *candidate {
 	wider := *c
-	wider.changes, wider.hasTarget = slices.Clone(c.changes), maps.Clone(c.hasTarget)
-	wider.variants, wider.trials, wider.isOutOfBudget = map[int]*variant{}, map[int]*trial{}, false
+	wider.changes = slices.Clone(c.changes)
+	wider.hasTarget = maps.Clone(c.hasTarget)
+	wider.variants = map[int]*variant{}
+	wider.trials = map[int]*trial{}
+	wider.isOutOfBudget = false
 	for _, s := range sites {
 		wider.addSite(s, g)
 	}
@@ -141,7 +145,8 @@ func (c *candidate) addTarget(t *target) {
 	}
 	from := row.valueIn(t)
 	if values := row.ladder(t, from, row.unit); len(values) > 0 {
-		c.changes, c.hasTarget[t.path] = append(c.changes, change{row, t, from, values}), true
+		c.changes = append(c.changes, change{row, t, from, values})
+		c.hasTarget[t.path] = true
 	}
 }
 
@@ -186,7 +191,8 @@ func (c *candidate) variantAt(from *variant, rung int) *variant {
 // list of them.
 func keepsLayout(before, after *scenario.Spec) bool {
 	return slices.EqualFunc(before.Clusters, after.Clusters, func(a, b scenario.Cluster) bool {
-		was, is := a.InitialBrokers(), b.InitialBrokers()
+		was := a.InitialBrokers()
+		is := b.InitialBrokers()
 		return len(is) >= len(was) && slices.EqualFunc(was, is[:len(was)], func(x, y scenario.Broker) bool { return x.Rack == y.Rack })
 	})
 }
@@ -220,14 +226,16 @@ func validChanges(from *variant, changes []change) (valid []change, hasBudget bo
 func (c *candidate) prepare(from *variant) bool {
 	if len(c.changes) > 1 && c.variantAt(from, 0) == nil {
 		valid, hasBudget := validChanges(from, c.changes)
-		c.changes, c.isOutOfBudget = valid, !hasBudget
+		c.changes = valid
+		c.isOutOfBudget = !hasBudget
 		clear(c.variants)
 	}
 	if len(c.changes) == 0 {
 		return false
 	}
 	// Whether more replicas or brokers weaken a guarantee depends on the racks, so the table cannot state it.
-	isChecked, riskiest := c.weakens == "" && addsReplicasOrBrokers(c.overridesAt(c.top)), -1
+	isChecked := c.weakens == "" && addsReplicasOrBrokers(c.overridesAt(c.top))
+	riskiest := -1
 	for ; c.top >= 0; c.top-- {
 		v := c.variantAt(from, c.top)
 		if c.isOutOfBudget {
@@ -242,6 +250,8 @@ func (c *candidate) prepare(from *variant) bool {
 	}
 	weakening := *c.setting
 	weakening.weakens = "the replicas of a record are spread less evenly over the racks, so losing racks can lose it"
-	c.setting, c.class, c.top = &weakening, result.WeakeningFix, riskiest
+	c.setting = &weakening
+	c.class = result.WeakeningFix
+	c.top = riskiest
 	return c.top >= 0
 }

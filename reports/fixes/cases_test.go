@@ -146,7 +146,8 @@ func checkFixHolds(t *testing.T, c *reruntest.Case, fix *result.Fix) {
 		}
 	} else if e.Runs == c.Set.Replications {
 		const tolerance = 1e-9
-		got, want := observedFigure(t, c.With(t, fix.Overrides...).Set, e), float64(e.ValueAfterFix)
+		got := observedFigure(t, c.With(t, fix.Overrides...).Set, e)
+		want := float64(e.ValueAfterFix)
 		if !(got >= want*(1-tolerance) && got <= want*(1+tolerance)) {
 			t.Errorf("%v gives %s = %g, but the fix states %g", fix.Overrides, e.Metric, got, want)
 		}

@@ -153,11 +153,13 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 		if i == 0 {
 			continue
 		}
-		figure, changed := r.focus.Shortfall(earlier), shortfallIn(&r.focus, v.runs[i], v.isQuick)
+		figure := r.focus.Shortfall(earlier)
+		changed := shortfallIn(&r.focus, v.runs[i], v.isQuick)
 		if figure > r.goal.Bound {
 			before, after = before+figure, after+changed
 		}
-		allBefore, allAfter = allBefore+max(figure, r.goal.Bound), allAfter+max(changed, r.goal.Bound)
+		allBefore += max(figure, r.goal.Bound)
+		allAfter += max(changed, r.goal.Bound)
 	}
 	if v.shortfall(&r.goal.Limit) <= r.goal.Bound {
 		return true
@@ -215,7 +217,8 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 		return losesMoreThan(negligibleShare)
 	case countsLosses(name):
 		// Records that a producer no longer drops may add to a lag, but they must reach the log.
-		saved, stuck := -increase(name), 0.0
+		saved := -increase(name)
+		stuck := 0.0
 		if name != metricname.RecordsLostRetention && name != metricname.RecordsLostSkipped {
 			stuck = max(0, min(leftWaiting, saved-written))
 		}

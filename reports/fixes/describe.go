@@ -18,7 +18,8 @@ import (
 // describeSeries converts steps to fixes. Each fix has the flags of the earlier ones too.
 func (s *search) describeSeries(series []*step) (all []result.Fix) {
 	for i, st := range series {
-		m, c := st.measureOf(), st.candidate
+		m := st.measureOf()
+		c := st.candidate
 		setting, tradeOff, namedKeys := c.describe(st.rung, st.round.from.spec, st.variant.spec)
 		fix := result.Fix{
 			Setting: setting, Overrides: flagsOf(s.spec, st.variant), StepNumber: i + 1,
@@ -112,7 +113,8 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	text, tradeOff, namedKeys = c.describeAction(rung), c.describeTradeOff(), slices.Clone(c.namedKeys)
 	var brokers, racks int
 	for i := range before.Clusters {
-		was, is := &before.Clusters[i], &after.Clusters[i]
+		was := &before.Clusters[i]
+		is := &after.Clusters[i]
 		brokers += len(is.InitialBrokers()) - len(was.InitialBrokers())
 		racks += len(is.Racks()) - len(was.Racks())
 	}
@@ -166,7 +168,8 @@ func (c *candidate) describeAction(rung int) string {
 
 // fillIn returns the action for one change, with the placeholders for its target left in.
 func (c *change) fillIn(rung int) string {
-	v, action := c.valueAt(rung), c.row.action
+	v := c.valueAt(rung)
+	action := c.row.action
 	switch {
 	case c.row.actionFor != nil:
 		action = c.row.actionFor(c.target)
@@ -185,7 +188,8 @@ func (c *change) fillIn(rung int) string {
 			key = cmp.Or(autoscalerKeyNames()[g.Autoscaler.Kind][name], bound+name)
 		}
 	}
-	t, row := c.target, c.row
+	t := c.target
+	row := c.row
 	return strings.NewReplacer("{key}", key, "{from}", t.describeValue(row.key, row.unit, value{number: c.from}), "{to}", t.describeValue(row.key, row.unit, v),
 		"{members}", t.describeGroupSize(v.number)).Replace(t.vocabulary().Fill(action))
 }
@@ -211,7 +215,8 @@ func (c *candidate) describeTradeOff() string {
 // It omits a percentile that a stall dominates.
 func describeAckLatency(st *step) string {
 	const median, p99 = 0.5, 0.99
-	c, from := st.candidate, st.round.from
+	c := st.candidate
+	from := st.round.from
 	if c.acksTradeOff == "" || !c.setsAcks(st.rung) || st.variant.isQuick || from.isQuick {
 		return ""
 	}
@@ -278,7 +283,8 @@ func (r *round) describeTried() (tried []string, untried int) {
 		if c.isInconclusive {
 			continue
 		}
-		isDecided, leastGain := c.isSpent && !c.isOutOfBudget, minGain
+		isDecided := c.isSpent && !c.isOutOfBudget
+		leastGain := minGain
 		if c.class == result.WeakeningFix {
 			leastGain = majorGain
 		}
@@ -293,7 +299,8 @@ func (r *round) describeTried() (tried []string, untried int) {
 
 // describeDependency returns a warning if a step sends more calls at once to a slow dependency.
 func describeDependency(st *step) string {
-	w, g := st.round.sites[0].wait, st.candidate.changes[0].target.group
+	w := st.round.sites[0].wait
+	g := st.candidate.changes[0].target.group
 	if w == nil || g == nil || w.Parts.Of(wait.Downstream) < minShare*w.Seconds {
 		return ""
 	}
@@ -357,7 +364,8 @@ func (s *search) describeConsumerHours(st *step) string {
 func describeWindowCosts(st *step) string {
 	const minGrowth, median = 1.05, 0.5
 	var sentences []string
-	state, delay := rerun.MeasureOf(metricname.WindowsState, wait.Mean), rerun.MeasureOf(metricname.WindowsDelay, median)
+	state := rerun.MeasureOf(metricname.WindowsState, wait.Mean)
+	delay := rerun.MeasureOf(metricname.WindowsDelay, median)
 	if before, after := st.round.from.estimate(state), st.variant.estimate(state); after > minGrowth*before {
 		sentences = append(sentences, "The state grows from "+format.RoundedBytes(before)+" to "+format.RoundedBytes(after))
 	}
@@ -382,7 +390,8 @@ func describeSideEffects(all []result.SideEffect) string {
 // describeEffect describes how a fix changes its figure, as in "writes stall for up to 2 s instead of 9 s".
 func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	runs := format.Count(e.Runs, "test run")
-	before, after := result.FormatFigure(e.Metric, e.ValueBeforeFix), result.FormatFigure(e.Metric, e.ValueAfterFix)
+	before := result.FormatFigure(e.Metric, e.ValueBeforeFix)
+	after := result.FormatFigure(e.Metric, e.ValueAfterFix)
 	noun, outcome := result.DescribeCount(e.Metric)
 	none := "no " + noun + " are " + outcome
 	if outcome == "" {
@@ -441,7 +450,8 @@ func describePreventedLoss(st *step, m rerun.Measure) string {
 // not, about those that it misses, and about missed ones that its runs cannot evaluate.
 func (s *search) describeObjectives(series []*step) (text string) {
 	var met, failing, undecided, broken, untested []string
-	v, isComplete := series[len(series)-1].variant, true
+	v := series[len(series)-1].variant
+	isComplete := true
 	for i := range s.set.Objectives {
 		o := &s.set.Objectives[i]
 		switch limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); {

@@ -30,7 +30,8 @@ const (
 
 // measureOf returns the figure that describes a step: that of the goal, unless only the worst site has improved.
 func (st *step) measureOf() rerun.Measure {
-	r, m := st.round, st.round.goal.reported
+	r := st.round
+	m := st.round.goal.reported
 	if run, _ := r.from.run(r.number); r.goal.problemIn(run) != m.Metric {
 		m.Metric = r.goal.problemIn(run)
 	}
@@ -99,7 +100,8 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		if v.lacksLatency(h.Measure) || h.Metric == metricname.DeliveryLatency && len(all) > 0 {
 			continue
 		}
-		before, after := s.original.estimate(h.Measure), v.estimate(h.Measure)
+		before := s.original.estimate(h.Measure)
+		after := v.estimate(h.Measure)
 		if h.Metric != fixed.Metric && after >= worseFactor*before && after >= before+h.negligible &&
 			exceedsVariation(after, s.original.values(h.InOrZero)) {
 			all = append(all, result.SideEffect{Metric: h.Metric, Statistic: h.StatisticName(), Before: result.Figure(before), After: result.Figure(after)})
@@ -124,8 +126,10 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 	if len(values) < 2 {
 		return result.UnknownInterval()
 	}
-	n, m := float64(len(values)), float64(s.set.Replications)
-	mean, variance := sum(values)/n, 0.0
+	n := float64(len(values))
+	m := float64(s.set.Replications)
+	mean := sum(values) / n
+	variance := 0.0
 	for _, v := range values {
 		variance += float64((v - mean) * (v - mean) / (n - 1))
 	}
@@ -133,7 +137,8 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 	if len(s.set.Incidents) > 0 {
 		varianceFactor += 2.0 / flowModelIncidentCount
 	}
-	t, figure := stats.StudentTCriticalValue(len(values)-1, tailProbability), st.variant.estimate(measure)
+	t := stats.StudentTCriticalValue(len(values)-1, tailProbability)
+	figure := st.variant.estimate(measure)
 	if measure.Definition().Kind == scenario.CountMetric {
 		// Records arrive at random, so a count has at least the Poisson variance, which equals the mean.
 		halfWidth := float64(t * math.Sqrt(max(variance, mean)*varianceFactor))
@@ -182,7 +187,8 @@ func costOf(before, after *variant) (c cost) {
 		}
 	}
 	for i := range before.spec.Groups {
-		was, is := &before.spec.Groups[i], &after.spec.Groups[i]
+		was := &before.spec.Groups[i]
+		is := &after.spec.Groups[i]
 		if was.Autoscaler == nil {
 			c.pods += float64(is.InitialPodCount() - was.InitialPodCount())
 			continue

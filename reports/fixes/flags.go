@@ -56,7 +56,8 @@ func mergeOverrides(all overrides) (merged overrides) {
 	position := map[string]int{}
 	for _, o := range all {
 		if i, isSet := position[o.Path]; !isSet {
-			position[o.Path], merged = len(merged), append(merged, o)
+			position[o.Path] = len(merged)
+			merged = append(merged, o)
 		} else if number(o) > number(merged[i]) {
 			merged[i] = o
 		}

@@ -65,7 +65,8 @@ func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 // the metric falls within the fix's prediction interval.
 func isFixEffectReproduced(t *testing.T, c *reruntest.Case, fix *result.Fix, seed uint64) bool {
 	t.Helper()
-	set, e := c.With(t, append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", seed))...).Set, fix.Effect
+	set := c.With(t, append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", seed))...).Set
+	e := fix.Effect
 	got := observedFigure(t, set, e)
 	within := float64(e.PredictionInterval[0]) <= got && got <= float64(e.PredictionInterval[1])
 	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, fix.StepNumber, got, fix.Headline(), fix.Improvement, fix.Overrides)

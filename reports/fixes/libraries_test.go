@@ -28,7 +28,8 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}
-			producer, group := producerTarget(spec, &spec.Producers[0]), groupTarget(spec, &spec.Groups[0])
+			producer := producerTarget(spec, &spec.Producers[0])
+			group := groupTarget(spec, &spec.Groups[0])
 			targets := map[scope]*target{ofProducer: producer, ofBusyProducer: producer, ofNeighbour: producer, ofGroup: group, ofBusyGroup: group}
 			checked := 0
 			for _, row := range settings() {
@@ -49,7 +50,8 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}
 func checkChanges(t *testing.T, c *candidate) (checked int) {
 	t.Helper()
 	for _, x := range c.changes {
-		v, all := x.target.vocabulary(), x.row.overridesFor(x.target, x.values[0])
+		v := x.target.vocabulary()
+		all := x.row.overridesFor(x.target, x.values[0])
 		if name, isSetting := x.target.javaNameOf(x.row.key); isSetting && !v.Library.HasOwnNames() &&
 			(!v.Has(name) || x.target.rejects(name, all[0].Value)) {
 			continue // The search drops these when the parser rejects them.

@@ -30,7 +30,8 @@ func (r *round) describeRemainder(c *candidate, changed *scenario.Spec, run reru
 // describeLaterFullDisk covers a disk that fills after the run. It ignores one that is unrelated to both the problem
 // and the change.
 func (r *round) describeLaterFullDisk(changed *scenario.Spec) string {
-	s, disks := r.sites[0], &setting{events: fullDisks(), metrics: diskMetrics(), scope: ofCluster}
+	s := r.sites[0]
+	disks := &setting{events: fullDisks(), metrics: diskMetrics(), scope: ofCluster}
 	cluster := s.clusterOn(wait.Producer)
 	at, fills := parse.TimeUntilDiskIsFull(changed, cluster)
 	if !fills || at < changed.Duration { // The run itself shows whether a disk fills earlier.

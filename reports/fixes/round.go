@@ -110,14 +110,16 @@ func (r *round) chooseMode(ctx context.Context) {
 	if r.probed != nil {
 		return
 	}
-	r.probed, r.isQuick = map[string]bool{}, r.from.isQuick
+	r.probed = map[string]bool{}
+	r.isQuick = r.from.isQuick
 	if r.isQuick || r.set.Plane != modelname.Flow {
 		return
 	}
 	if set := r.rerunner.QuickRun(ctx, r.from.spec, r.number); set != nil {
 		quick, full := rerun.Run{Set: set}, r.goal.Shortfall(r.base)
 		if math.Abs(r.goal.Shortfall(quick)-full) <= quickTolerance*(full-r.goal.safeBound()) {
-			r.base, r.isQuick = quick, true
+			r.base = quick
+			r.isQuick = true
 		}
 	}
 }
@@ -274,7 +276,8 @@ func (r *round) best(isEligible func(*candidate) bool) (best *candidate, bestRun
 		for rung := c.top; rung >= 0 && !c.isSpent && isEligible(c); rung-- {
 			t := c.trials[rung]
 			if t != nil && t.grade > useless && (best == nil || isBetter(c, t, best, best.trials[bestRung])) {
-				best, bestRung = c, rung
+				best = c
+				bestRung = rung
 			}
 		}
 	}
@@ -312,7 +315,8 @@ func (r *round) simulate(ctx context.Context, probes []probe) {
 		jobs = append(jobs, rerun.Job{Run: r.number, Changed: p.candidate.variants[p.rung].spec, IsQuick: r.isQuick})
 	}
 	for i, set := range r.rerunner.Run(ctx, jobs) {
-		c, rung := probes[i].candidate, probes[i].rung
+		c := probes[i].candidate
+		rung := probes[i].rung
 		if set != nil {
 			c.trials[rung] = r.rate(c, c.variants[rung], rerun.Run{Set: set})
 		}
@@ -329,7 +333,8 @@ func (r *round) leastGain() float64 {
 }
 
 func (r *round) rate(c *candidate, v *variant, run rerun.Run) *trial {
-	figure, before := shortfallIn(&r.goal.Limit, run, r.isQuick), r.goal.Shortfall(r.base)
+	figure := shortfallIn(&r.goal.Limit, run, r.isQuick)
+	before := r.goal.Shortfall(r.base)
 	t := &trial{run: run, figure: figure, gain: 1 - shortfallIn(&r.focus, run, r.isQuick)/r.focus.Shortfall(r.base)}
 	switch isMet := figure <= r.goal.Bound && figure < before; {
 	case r.movesProblem(c, r.base, run):

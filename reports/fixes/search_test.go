@@ -119,7 +119,8 @@ func TestFixReportsWhatItMakesWorse(t *testing.T) {
 func TestResultDoesNotDependOnTheOrderOfRuns(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	parallel, reversed := reruntest.Simulate(t, slowGroup, "flow"), reruntest.Simulate(t, slowGroup, "flow")
+	parallel := reruntest.Simulate(t, slowGroup, "flow")
+	reversed := reruntest.Simulate(t, slowGroup, "flow")
 	reversed.Set.Work = nil // as in a merged result
 	reversed.Rerunner.ParallelFor = func(n int, do func(int)) {
 		for i := n - 1; i >= 0; i-- {
@@ -168,7 +169,8 @@ objectives: [max(produce.stall) < 2 s]
 	if err := c.Rerunner.Start(t.Context(), 0); err != nil {
 		t.Fatal(err)
 	}
-	before, measuringRuns := c.Rerunner.AffordableRuns(1), runs.Load()
+	before := c.Rerunner.AffordableRuns(1)
+	measuringRuns := runs.Load()
 	if before > 100 {
 		t.Errorf("5 s of work buy %d runs, but each takes about 50 ms", before)
 	}

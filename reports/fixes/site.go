@@ -65,7 +65,8 @@ func appendSites(sites []*site, spec *scenario.Spec, run rerun.Run, g *goal, nam
 			s.wait = subject.Wait
 		}
 		if len(sites) > 0 && s.wait == nil && len(s.ways) == 0 { // The model explains only figures that objectives name.
-			s.wait, s.ways = sites[0].wait, sites[0].ways
+			s.wait = sites[0].wait
+			s.ways = sites[0].ways
 		}
 		s.narrowToOrigin()
 		s.isUnrecoverable, s.isInTransit = len(run.Set.About.GroupsWithoutRTO(name)) > 0, s.losesOnlyRecordsInTransit(run.Set)
@@ -82,7 +83,8 @@ func (s *site) losesOnlyRecordsInTransit(set *result.Set) bool {
 		slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster }) {
 		return false
 	}
-	lostAt, perSecond := scenario.Forever, 0.0
+	lostAt := scenario.Forever
+	perSecond := 0.0
 	for c := range s.spec.Clusters {
 		lostAt = min(lostAt, s.spec.ClusterLostAt(c))
 	}
@@ -119,7 +121,8 @@ func (s *site) findEntries() {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		if g.Name == group {
-			s.groups, s.topics = []*scenario.Group{g}, g.Topics
+			s.groups = []*scenario.Group{g}
+			s.topics = g.Topics
 			break
 		}
 		if slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == g.Name }) {
@@ -128,7 +131,8 @@ func (s *site) findEntries() {
 	}
 	for _, p := range allProducers(spec) {
 		if p.Name == producer {
-			s.producers, s.topics = []*scenario.Producer{p}, p.TopicIndexes()
+			s.producers = []*scenario.Producer{p}
+			s.topics = p.TopicIndexes()
 		}
 	}
 	if len(s.topics) == 0 {

@@ -140,7 +140,8 @@ func moreReplicas(_ *target, from float64, _ valueUnit) []value {
 // brokersFor returns the overrides that give a cluster enough brokers for a replication factor. If each broker has
 // its own rack, so do the new ones, up to the usual number of zones.
 func brokersFor(t *target, replicas value) overrides {
-	brokers, racks := len(t.cluster.InitialBrokers()), t.cluster.Racks()
+	brokers := len(t.cluster.InitialBrokers())
+	racks := t.cluster.Racks()
 	if int(replicas.number) <= brokers {
 		return nil
 	}
@@ -235,7 +236,8 @@ func operationSettings() []setting {
 
 // groupSwitchSettings returns the rows for groups that move to another cluster.
 func groupSwitchSettings() []setting {
-	switched, every := ways{way.ClusterSwitch, way.UntranslatedOffsets}, func(t *target) float64 { return t.fault.Switch.Every.Seconds() }
+	switched := ways{way.ClusterSwitch, way.UntranslatedOffsets}
+	every := func(t *target) float64 { return t.fault.Switch.Every.Seconds() }
 	repeats := events{wait.ReprocessingAfterFailover}
 	isSwitch := func(t *target) bool { return t.fault.Switch != nil }
 	isFailover := func(t *target) bool {

@@ -26,7 +26,8 @@ func hasDeliveryTimeout(t *target) bool { return producerRules(t).Expiry != clie
 func lastingRetries(javaName string, backoff func(*scenario.ProducerConfig) time.Duration) ladder {
 	const enough = 2 * minute
 	return func(t *target, from float64, _ valueUnit) (values []value) {
-		c, election := &t.producer.Config, t.cluster.Config.SessionTimeout+t.cluster.Config.HeartbeatInterval
+		c := &t.producer.Config
+		election := t.cluster.Config.SessionTimeout + t.cluster.Config.HeartbeatInterval
 		_, ofNoRetry := t.vocabulary().Translate(javaName, "0") // A limit may count the first attempt too.
 		offset, _ := strconv.ParseInt(ofNoRetry, 10, 64)
 		for _, limit := range []int64{5, 8, 10, 20, 50, 100, 200, 500, 1000, 2000} {

@@ -253,7 +253,8 @@ func cleanerSettings() []setting {
 }
 
 func tieredSettings() []setting {
-	remoteRead, uploads := events{wait.RemoteRead}, append(diskMetrics(), metricname.TieredUploadLag)
+	remoteRead := events{wait.RemoteRead}
+	uploads := append(diskMetrics(), metricname.TieredUploadLag)
 	isEnabled := func(t *target) bool { return t.spec.HasTieredStorage() }
 	const competes = "the transfers compete more with live traffic"
 	return []setting{

@@ -159,7 +159,9 @@ func groupSizeSettings() []setting {
 		action: "run {members} of {name} instead of {from}", tradeOff: "more consumers to run, and a rebalance when they join", isPaid: true,
 	}
 	forwarders := members
-	forwarders.scope, forwarders.events, forwarders.ways = ofForwarder, events{wait.SocketBuffer, wait.RoundTrip, wait.EarlierRequests}, nil
+	forwarders.scope = ofForwarder
+	forwarders.events = events{wait.SocketBuffer, wait.RoundTrip, wait.EarlierRequests}
+	forwarders.ways = nil
 	return []setting{
 		members, forwarders,
 		{
@@ -180,7 +182,8 @@ func groupSizeSettings() []setting {
 
 func podSettings() []setting {
 	hasNodes := func(t *target) bool { return t.group.Nodes != nil }
-	noNode, nodeWait := events{wait.NoNode}, metrics{metricname.NodesWait}
+	noNode := events{wait.NoNode}
+	nodeWait := metrics{metricname.NodesWait}
 	return []setting{
 		{
 			events: events{wait.MemberStarting}, scope: ofGroup, key: "startup", unit: duration, ladder: times(0.5, 0.25, 0.1),
@@ -270,13 +273,16 @@ func morePods(t *target, from float64, u valueUnit) (values []value) {
 	if isShareGroup(t) {
 		return times(1.5, 2, 3, 4, 8)(t, max(1, from), u)
 	}
-	pods, least := int(from), t.partitionsPerConsumer(t.partitionCount())
+	pods := int(from)
+	least := t.partitionsPerConsumer(t.partitionCount())
 	if pods == 0 {
-		pods, values = 1, []value{{number: 1}}
+		pods = 1
+		values = []value{{number: 1}}
 	}
 	for n, most := pods+1, t.partitionsPerConsumer(pods); most > least && n <= maxGrowth*pods; n++ {
 		if now := t.partitionsPerConsumer(n); now == least || float64(now)*minChange <= float64(most) {
-			most, values = now, append(values, value{number: float64(n)})
+			most = now
+			values = append(values, value{number: float64(n)})
 		}
 	}
 	if len(values) == 0 && pods == 1 {

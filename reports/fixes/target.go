@@ -80,7 +80,8 @@ func groupTarget(spec *scenario.Spec, g *scenario.Group) *target {
 func faultTarget(spec *scenario.Spec, entry int, f *scenario.Fault) *target {
 	t := &target{spec: spec, noun: "fault", path: "faults." + strconv.Itoa(entry), cluster: &spec.Clusters[f.Target.Cluster], fault: f}
 	if f.Switch != nil {
-		t.noun, t.name = "group", spec.Groups[f.Target.Group].Name
+		t.noun = "group"
+		t.name = spec.Groups[f.Target.Group].Name
 	}
 	return t
 }

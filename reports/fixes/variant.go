@@ -36,7 +36,8 @@ func originalVariant(spec *scenario.Spec, set *result.Set) *variant {
 }
 
 func (v *variant) add(number int, run rerun.Run) {
-	v.numbers, v.runs = append(v.numbers, number), append(v.runs, run)
+	v.numbers = append(v.numbers, number)
+	v.runs = append(v.runs, run)
 }
 
 // run returns the run with the given number, if it has been simulated.
@@ -93,10 +94,12 @@ func (v *variant) lacksLatency(m rerun.Measure) bool {
 
 // worstRun returns the number of the run that is furthest from a limit.
 func (v *variant) worstRun(l *rerun.Limit) int {
-	worst, largest := 0, math.Inf(-1)
+	worst := 0
+	largest := math.Inf(-1)
 	for i, value := range v.values(l.Shortfall) {
 		if value > largest {
-			worst, largest = i, value
+			worst = i
+			largest = value
 		}
 	}
 	return v.numbers[worst]

@@ -72,12 +72,15 @@ func (s *study) nameOf(entry int) string {
 func (s *study) namesOf(entry int) [3]string {
 	f := &s.spec.Faults[s.entries[entry][0]]
 	facts := result.NewFault(s.spec, f)
-	noun, when := faultNouns()[f.Kind], " at "+format.TimeInRun(f.At, s.spec.Duration)
+	noun := faultNouns()[f.Kind]
+	when := " at " + format.TimeInRun(f.At, s.spec.Duration)
 	switch {
 	case len(s.entries[entry]) > 1:
-		noun, when = "fleet's random faults", ""
+		noun = "fleet's random faults"
+		when = ""
 	case f.Process != nil:
-		noun, when = "random "+noun+" faults", ""
+		noun = "random " + noun + " faults"
+		when = ""
 	case f.Kind == scenario.RollingRestart && f.Target.Kind == scenario.TargetGroupMember:
 		noun = "deploy"
 	case f.IsRegionLoss():

@@ -85,7 +85,8 @@ func FindForOther(
 	if !s.hasLimit {
 		s = newStudy(rerunner, spec, set, subject)
 	}
-	s.plannedShare, s.maxShare = 1, 1
+	s.plannedShare = 1
+	s.maxShare = 1
 	return s.run(ctx)
 }
 
@@ -117,7 +118,8 @@ func (s *study) run(ctx context.Context) (Finding, error) {
 }
 
 func (s *study) find(ctx context.Context) Finding {
-	withoutAny, affordable := s.explained(s.allExcept()), s.rerunner.AffordableRuns(s.plannedShare)
+	withoutAny := s.explained(s.allExcept())
+	affordable := s.rerunner.AffordableRuns(s.plannedShare)
 	if _, isKept := s.runOf(withoutAny); !isKept && affordable < min(len(s.entries), 2) {
 		return Finding{}
 	}
@@ -243,7 +245,8 @@ func (s *study) doesImprovementRecur(ctx context.Context, entry int) bool {
 	var with, without []trial
 	for i := range min(confirmationRuns, s.rerunner.AffordableRuns(s.plannedShare)/2) {
 		run := (s.subject.Run + i) % max(s.set.Replications, confirmationRuns+1)
-		with, without = append(with, trial{run, nil}), append(without, trial{run, []int{entry}})
+		with = append(with, trial{run, nil})
+		without = append(without, trial{run, []int{entry}})
 	}
 	s.simulate(ctx, slices.Concat(with, without)...)
 	recurrences := 0
@@ -278,7 +281,8 @@ func (s *study) simulate(ctx context.Context, trials ...trial) bool {
 		if _, isKnown := s.runOf(t); isKnown {
 			continue
 		}
-		keys, jobs = append(keys, t.key()), append(jobs, *s.jobOf(t))
+		keys = append(keys, t.key())
+		jobs = append(jobs, *s.jobOf(t))
 	}
 	sets := s.rerunner.Run(ctx, jobs[:min(len(jobs), s.rerunner.AffordableRuns(s.maxShare))])
 	for i, set := range sets {
@@ -331,7 +335,8 @@ func (s *study) hasProblem(t trial) bool {
 }
 
 func (s *study) isClearlyBetter(t, than trial) bool {
-	severity, other := s.severityOf(t), s.severityOf(than)
+	severity := s.severityOf(t)
+	other := s.severityOf(than)
 	return severity < other && severity <= (1-clearImprovement)*other
 }
 

@@ -160,9 +160,13 @@ func TestOtherObjectiveReusesTheRunsOfTheFirst(t *testing.T) {
 		"faults=["+harmless+", {at: 5 s, kind: consumer_stop, target: members of ga, duration: 20 s}]",
 		"objectives=['max(lag.time{group=ga}) < 10 s', 'max(lag.time{group=gb}) < 10 s']")
 	c.Rerunner.KeepResults()
-	runs, first := c.SetRunCost(0), find(t, c, "")
-	before, other := runs.Load(), c.Subject(t, "lag.time{group=gb}")
-	other.Objective, other.Run = 1, 3-first.Run // the other one of the two runs
+	runs := c.SetRunCost(0)
+	first := find(t, c, "")
+	before := runs.Load()
+	other := c.Subject(t, "lag.time{group=gb}")
+	// the other one of the two runs
+	other.Objective = 1
+	other.Run = 3 - first.Run
 	got, err := leaveout.FindForOther(t.Context(), c.Rerunner, c.Spec, c.Set, other, first.Run)
 	if err != nil || !reflect.DeepEqual(got.Faults, []int{1}) || got.Run != first.Run || runs.Load() != before {
 		t.Errorf("got %+v from %d further runs (%v), want fault 1 in run %d from none", got, runs.Load()-before, err, first.Run)

@@ -54,7 +54,8 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 		return objectiveOutcome{reason: "the scenario has no fault to measure the alert's delay from"}
 	}
 	isInTime := func(after float64) bool { return satisfiesLimit(after, ev.objective.Op, ev.objective.Value) }
-	late, pending := a.Faulted, 0
+	late := a.Faulted
+	pending := 0
 	for run, after := range a.Times {
 		switch {
 		case !math.IsNaN(after):
@@ -62,7 +63,8 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 				late--
 			}
 		case !math.IsNaN(a.Due[run]) && isInTime(a.Due[run]):
-			late, pending = late-1, pending+1
+			late--
+			pending++
 		}
 	}
 	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), RunCount: a.Faulted}

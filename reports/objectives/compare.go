@@ -44,13 +44,17 @@ func intervalVerdict(i result.Interval, op scenario.ComparisonOp, limit float64)
 	var all, none bool
 	switch op {
 	case scenario.OpEqual:
-		all, none = low == limit && high == limit, limit < low || limit > high
+		all = low == limit && high == limit
+		none = limit < low || limit > high
 	case scenario.OpNotEqual:
-		all, none = limit < low || limit > high, low == limit && high == limit
+		all = limit < low || limit > high
+		none = low == limit && high == limit
 	case scenario.OpLess, scenario.OpLessEqual, scenario.OpGreater, scenario.OpGreaterEqual:
 		// One-sided comparisons are monotonic, so checking both bounds is enough.
-		atLow, atHigh := satisfiesLimit(low, op, limit), satisfiesLimit(high, op, limit)
-		all, none = atLow && atHigh, !atLow && !atHigh
+		atLow := satisfiesLimit(low, op, limit)
+		atHigh := satisfiesLimit(high, op, limit)
+		all = atLow && atHigh
+		none = !atLow && !atHigh
 	}
 	switch {
 	case all:

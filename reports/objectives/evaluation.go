@@ -77,7 +77,8 @@ func (ev *objectiveEvaluator) areRunsIdentical(e result.Estimate) bool {
 
 // evaluateCountInEveryRun evaluates a count that must have the required value in every run.
 func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, required float64) objectiveOutcome {
-	exceptions, worst := 0, -1
+	exceptions := 0
+	worst := -1
 	values := ev.results.Values(ev.metric)
 	for i, v := range values {
 		if !math.IsNaN(v) && v != required {
@@ -90,9 +91,11 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 	if exceptions == 0 {
 		return ev.outcomeIfHeldInEveryRun(e, minRunsWithoutViolation)
 	}
-	reason, basis := "exceeded", result.ByExceedingRuns
+	reason := "exceeded"
+	basis := result.ByExceedingRuns
 	if values[worst] < required {
-		reason, basis = "missed", result.ByRuns
+		reason = "missed"
+		basis = result.ByRuns
 	}
 	reason += fmt.Sprintf(" in %d of %s; run %d had %s", exceptions, format.Count(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
 	if ev.metric.Unit == "records" && strings.HasPrefix(ev.metric.Name, "records.lost") {
@@ -137,7 +140,8 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	if required, exact := ev.requiredExactCount(); exact {
 		return ev.evaluateCountInEveryRun(e, required)
 	}
-	op, limit := ev.objective.Op, ev.objective.Value
+	op := ev.objective.Op
+	limit := ev.objective.Value
 	if final, verdict := isDecidedByObservedMaxOrMin(e.Value, isMax, op, limit); final {
 		reason, basis := ev.describeDecidingRuns(e, isMax, verdict)
 		return objectiveOutcome{verdict: verdict, estimate: e, reason: reason, basis: basis}
@@ -170,11 +174,15 @@ func isDecidedByObservedMaxOrMin(observed float64, isMax bool, op scenario.Compa
 // describeDecidingRuns describes in how many runs the maximum or minimum was far enough past the
 // limit to decide the verdict, as in "exceeded in 1 of 7 runs".
 func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool, verdict result.Verdict) (string, result.VerdictBasis) {
-	op, verb, basis := ev.objective.Op, "reached", result.ByEstimate
+	op := ev.objective.Op
+	verb := "reached"
+	basis := result.ByEstimate
 	if verdict == result.Fail {
-		verb, basis = "missed", result.ByRuns
+		verb = "missed"
+		basis = result.ByRuns
 		if isMax {
-			verb, basis = "exceeded", result.ByExceedingRuns
+			verb = "exceeded"
+			basis = result.ByExceedingRuns
 		}
 	}
 	if op == scenario.OpEqual { // Replace == with an inequality, to count only the runs above the limit for max() or below it for min().
@@ -244,7 +252,8 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 // isExpectedYearlyLoss reports whether the objective limits a mean loss in the yearly model. Its
 // interval comes from the simulated incidents, whose number does not depend on the number of runs.
 func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
-	name, aggregate := ev.metric.Name, ev.objective.Aggregate
+	name := ev.metric.Name
+	aggregate := ev.objective.Aggregate
 	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") ||
 		strings.HasPrefix(name, metricname.LossProbability)
 	return ev.results.Years != nil && isLoss && (aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)

@@ -22,7 +22,9 @@ func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 	}
 	for _, g := range guesses {
 		if r.Verdict == result.Pass && (isAboutLoss || g.Key() == "racks") {
-			r.Verdict, r.Withheld, r.Needs = result.Inconclusive, result.Pass, 0
+			r.Verdict = result.Inconclusive
+			r.Withheld = result.Pass
+			r.Needs = 0
 			r.Basis = result.ByEstimate
 			r.Words = fmt.Sprintf("met, but only with a guess for %s (%s). Supply the value with --set %s=VALUE", g.Key(), g.Reason, g.Path)
 		}
@@ -33,7 +35,10 @@ func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 // the models do not simulate.
 func withholdAboveQuota(r *result.ObjectiveResult, set *result.Set) {
 	if r.Verdict == result.Pass && set.HasWarning(diag.ProviderQuotaExceeded) {
-		r.Verdict, r.Withheld, r.Needs, r.Basis = result.Inconclusive, result.Pass, 0, result.ByEstimate
+		r.Verdict = result.Inconclusive
+		r.Withheld = result.Pass
+		r.Needs = 0
+		r.Basis = result.ByEstimate
 		r.Words = "met, but the traffic exceeds a quota of the provider"
 	}
 }
@@ -48,6 +53,8 @@ func withholdOnDefaultHardware(r *result.ObjectiveResult, guess *result.Hardware
 		r.Withheld = r.Verdict
 	}
 	state := map[result.Verdict]string{result.Pass: "met, but ", result.Fail: "missed, but "}[r.Withheld]
-	r.Verdict, r.Needs, r.Words = result.Inconclusive, 0, state+"the default hardware is the bottleneck"
+	r.Verdict = result.Inconclusive
+	r.Needs = 0
+	r.Words = state + "the default hardware is the bottleneck"
 	r.Basis = result.ByEstimate
 }

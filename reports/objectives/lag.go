@@ -24,7 +24,8 @@ func limitsLagOfEachGroup(o *scenario.Objective) bool {
 func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) result.ObjectiveResult {
 	outcomes := make([]result.ObjectiveResult, len(groups))
 	for i := range groups {
-		objective, own := *ev.objective, *ev
+		objective := *ev.objective
+		own := *ev
 		objective.Metric, own.objective = groups[i].Name, &objective
 		outcomes[i] = evaluateObjective(&own)
 	}
@@ -33,7 +34,8 @@ func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) result.
 		return cmp.Or(slices.Index(severity, a.Verdict)-slices.Index(severity, b.Verdict), cmp.Compare(a.Observed, b.Observed))
 	})
 	if group, found := result.LabelValue(worst.Metric, "group"); found && worst.Verdict != result.NoData {
-		worst.WorstGroup, worst.Words = group, strings.TrimPrefix(worst.Words+"; the worst group is "+group, "; ")
+		worst.WorstGroup = group
+		worst.Words = strings.TrimPrefix(worst.Words+"; the worst group is "+group, "; ")
 	}
 	worst.Metric = ev.objective.Metric
 	return worst

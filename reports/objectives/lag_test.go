@@ -10,7 +10,8 @@ import (
 
 func TestLagQuantileMustHoldForEveryGroup(t *testing.T) {
 	t.Parallel()
-	spiky, steady := append(slices.Repeat([]int64{10}, 199), 90_000), slices.Repeat([]int64{5000}, 200)
+	spiky := append(slices.Repeat([]int64{10}, 199), 90_000)
+	steady := slices.Repeat([]int64{5000}, 200)
 	runs := make([]*resulttest.RunBuilder, 8)
 	for i := range runs { // The metric without a label copies the group with the highest peak.
 		runs[i] = resulttest.NewRunBuilder().WithRecordCount("records.generated", 1000).WithDistribution("lag.records", spiky...).

@@ -49,7 +49,8 @@ func (ev *objectiveEvaluator) batchModelAdvice() string {
 // evaluateWithError evaluates the objective as if the figure were off by the factor. Moving the
 // limit in the direction of the bias has the same effect as correcting every observation.
 func (ev *objectiveEvaluator) evaluateWithError(bias result.Bias, factor float64) objectiveOutcome {
-	o, own := *ev.objective, *ev
+	o := *ev.objective
+	own := *ev
 	own.objective = &o
 	if o.Aggregate == scenario.AggregateProbability {
 		o.InnerValue = ev.moveLimit(o.InnerValue, bias, factor)

@@ -60,7 +60,8 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 			r.WithValue(stall, 10).WithDistribution(lag, 10e9)
 		}
 		list := []scenario.Objective{c.objective}
-		set, spec := resulttest.NewResultSet(t, h, runs...), &scenario.Spec{Objectives: list, Expectations: list}
+		set := resulttest.NewResultSet(t, h, runs...)
+		spec := &scenario.Spec{Objectives: list, Expectations: list}
 		got := objectives.Evaluate(set, spec)[0]
 		if got.Verdict != c.want || (c.want == result.Inconclusive) != (got.Withheld != result.NoData) {
 			t.Errorf("case %d: %v (%s), want %v", i, got.Verdict, got.Words, c.want)

@@ -66,7 +66,8 @@ func (ev *objectiveEvaluator) evaluateAll(spec *scenario.Spec, objectives []scen
 	covered := newTrafficCoverage(ev.results, spec)
 	for i := range objectives {
 		own := *ev
-		own.trafficCoverage, own.objective = &covered, &objectives[i]
+		own.trafficCoverage = &covered
+		own.objective = &objectives[i]
 		results = append(results, own.withholdLagOfStrandedGroups(evaluateObjective(&own)))
 	}
 	return results

@@ -201,7 +201,8 @@ func TestZeroObservedLossUsesLossBound(t *testing.T) {
 
 func TestMaxAndMinObjectives(t *testing.T) {
 	t.Parallel()
-	greatest, least := scenario.AggregateMax, scenario.AggregateMin
+	greatest := scenario.AggregateMax
+	least := scenario.AggregateMin
 	runVerdictCases(t, []verdictCase{
 		{"none beyond", aggregateObjective(greatest, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Pass, 0},
 		{"one beyond is proof", aggregateObjective(greatest, "fencings", opLessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, 0},

@@ -31,7 +31,9 @@ func (ev *objectiveEvaluator) estimateRunsNeeded(e result.Estimate) int {
 // assuming that its width is proportional to 1/√n. If the interval is unbounded on the side of the
 // limit, the half-width of the other side is used.
 func runsToNarrowInterval(e result.Estimate, limit float64) int {
-	gap, half, other := limit-e.Value, e.CI95.High-e.Value, e.Value-e.CI95.Low
+	gap := limit - e.Value
+	half := e.CI95.High - e.Value
+	other := e.Value - e.CI95.Low
 	if gap < 0 {
 		gap, half, other = -gap, other, half
 	}
@@ -63,12 +65,16 @@ func (ev *objectiveEvaluator) usesZeroObservedLossBound() bool {
 // loss is within the limit. After n such runs the upper bound on the loss is scale·(1 −
 // 0.05^(1/n)). The function derives scale from the current interval and solves for n.
 func (ev *objectiveEvaluator) runsNeededWithZeroObservedLoss(e result.Estimate, limit float64) int {
-	bound, wanted := e.CI95.High, limit // the current upper bound on the loss, and the largest loss that the objective allows
+	// the current upper bound on the loss, and the largest loss that the objective allows
+	bound := e.CI95.High
+	wanted := limit
 	switch {
 	case ev.metric.Bound:
-		bound, wanted = math.Pow(10, -e.CI95.Low), math.Pow(10, -limit)
+		bound = math.Pow(10, -e.CI95.Low)
+		wanted = math.Pow(10, -limit)
 	case ev.metric.Kind == result.Ratio:
-		bound, wanted = 1-e.CI95.Low, 1-limit
+		bound = 1 - e.CI95.Low
+		wanted = 1 - limit
 	}
 	scale := bound / -math.Expm1(math.Log(0.05)/float64(e.RunCount))
 	share := wanted / scale
@@ -116,14 +122,16 @@ const minRunsWithoutViolation = 29
 // markNeedsExactRunCount marks an outcome as inconclusive and states the number of runs that would settle
 // it.
 func (out *objectiveOutcome) markNeedsExactRunCount(runs int) {
-	out.verdict, out.runsNeeded = result.Inconclusive, runs
+	out.verdict = result.Inconclusive
+	out.runsNeeded = runs
 	out.reason += "; it takes " + format.Count(runs, "run") + " to decide"
 }
 
 // markNeedsMinRunCount marks an outcome as inconclusive and states the minimum number of runs that
 // could settle it.
 func (out *objectiveOutcome) markNeedsMinRunCount(runs int) {
-	out.verdict, out.runsNeeded = result.Inconclusive, runs
+	out.verdict = result.Inconclusive
+	out.runsNeeded = runs
 	out.reason += "; at least " + format.Count(runs, "run") + " are needed"
 }
 

@@ -18,7 +18,8 @@ const metricUnderReplicatedTime = metricname.UnderReplicatedTime
 // such as a reassignment, had finished. The verdict passed in is based only on the runs in which
 // the activity finished.
 func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) objectiveOutcome {
-	u, o := ev.metric.Unfinished, ev.objective
+	u := ev.metric.Unfinished
+	o := ev.objective
 	if u.Runs == 0 {
 		return out
 	}

@@ -101,7 +101,10 @@ func barNameStyle(row BarRow) draw.TextStyle {
 // headings fits.
 func (l *barLayout) fitColumns(n int) bool {
 	const width, minColumnWidth = figureWidth - 2*marginPoints, 78
-	l.Columns, l.nameWidth, l.headings, l.headingLineCount = l.Columns[:n], 0, nil, 0
+	l.Columns = l.Columns[:n]
+	l.nameWidth = 0
+	l.headings = nil
+	l.headingLineCount = 0
 	for _, row := range l.Rows {
 		l.nameWidth = max(l.nameWidth, barNameStyle(row).Width(row.Name)+2*barColumnInset)
 	}
@@ -116,7 +119,8 @@ func (l *barLayout) fitColumns(n int) bool {
 			lines[i] = ellipsize(barHeadingStyle(), line, l.columnWidth-2*barColumnInset)
 			fits = fits && lines[i] == line
 		}
-		l.headings, l.headingLineCount = append(l.headings, lines), max(l.headingLineCount, len(lines))
+		l.headings = append(l.headings, lines)
+		l.headingLineCount = max(l.headingLineCount, len(lines))
 	}
 	return fits
 }
@@ -144,7 +148,8 @@ func (l *barLayout) rowOffset(row int) vg.Length {
 
 func (l *barLayout) draw(c draw.Canvas) {
 	for i, row := range l.Rows {
-		top, style := c.Max.Y-l.rowOffset(i), barNameStyle(row)
+		top := c.Max.Y - l.rowOffset(i)
+		style := barNameStyle(row)
 		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.6}, c.Min.X, top, c.Max.X, top)
 		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, ellipsize(style, row.Name, c.Size().X))
 	}
@@ -160,7 +165,9 @@ func (l *barLayout) draw(c draw.Canvas) {
 
 // drawBars draws the bars of one column. Each has a baseline at zero and its value at its end.
 func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
-	style, scale, labelWidth := textStyle(tickFontSize, textColour(), false), column.FullScale, vg.Length(0)
+	style := textStyle(tickFontSize, textColour(), false)
+	scale := column.FullScale
+	labelWidth := vg.Length(0)
 	for _, bar := range column.Bars {
 		labelWidth = max(labelWidth, style.Width(bar.Label))
 		if bar.Value > scale && !math.IsInf(bar.Value, 1) {
@@ -169,7 +176,8 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 	}
 	fullLength := max(l.columnWidth-labelWidth-3*barColumnInset, 0)
 	for i, bar := range column.Bars {
-		bottom, length := c.Max.Y-l.rowOffset(i+1)+2, vg.Length(0)
+		bottom := c.Max.Y - l.rowOffset(i+1) + 2
+		length := vg.Length(0)
 		if bar.Value > 0 {
 			length = max(fullLength*vg.Length(min(bar.Value/scale, 1)), 1)
 			bar.draw(c, vg.Rectangle{Min: vg.Point{X: left, Y: bottom + 3.5}, Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5}}, l.Rows[i].Emphasis.colour())

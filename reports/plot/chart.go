@@ -28,7 +28,8 @@ type timeChart struct {
 // newTimeChart returns a chart of a scenario's run that marks the warm-up, the faults and the end of
 // the load.
 func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
-	faults, useTerms := slices.Clone(about.Faults), about.UseScenarioTerms()
+	faults := slices.Clone(about.Faults)
+	useTerms := about.UseScenarioTerms()
 	for i := range faults {
 		faults[i].Words = useTerms(faults[i].Words)
 	}
@@ -134,8 +135,10 @@ func (ch *timeChart) yAxisUnitAndMax() (m displayUnit, maxValue float64) {
 // newTimePanel returns a panel with the chart's axes, grid and markers, but without ranges or data.
 func (ch *timeChart) newTimePanel(yUnit displayUnit) *plot.Plot {
 	p := newPanel()
-	p.X.Label.Text, p.Y.Label.Text = ch.xAxis.label, yUnit.name()
-	p.X.Tick.Marker, p.Y.Tick.Marker = ch.xAxis.ticker, linearTicks{}
+	p.X.Label.Text = ch.xAxis.label
+	p.Y.Label.Text = yUnit.name()
+	p.X.Tick.Marker = ch.xAxis.ticker
+	p.Y.Tick.Marker = linearTicks{}
 	p.Add(newGrid())
 	for i := range ch.markers {
 		p.Add(&ch.markers[i])
@@ -149,7 +152,8 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 	first := &ch.lines[0]
 	p.X.Min, p.X.Max = first.timesSeconds[0], first.timesSeconds[0]
 	for i := range ch.lines {
-		p.X.Min, p.X.Max = min(p.X.Min, ch.lines[i].timesSeconds[0]), max(p.X.Max, ch.lines[i].lastTimeWithValue())
+		p.X.Min = min(p.X.Min, ch.lines[i].timesSeconds[0])
+		p.X.Max = max(p.X.Max, ch.lines[i].lastTimeWithValue())
 	}
 	p.Y.Min, p.Y.Max = 0, maxValue*m.conversionFactor*yAxisHeadroomFactor
 	if p.Y.Max == 0 {

@@ -21,9 +21,11 @@ func ComparisonFigures(a, b *result.Set) []*Figure {
 	} {
 		for i := range a.Series {
 			name := a.Series[i].Name
-			base, group := name, ""
+			base := name
+			group := ""
 			if cut, _, labelled := strings.Cut(name, "{"); labelled {
-				base, group = cut, lineLabel(name, "group")
+				base = cut
+				group = lineLabel(name, "group")
 				if group == "" {
 					continue
 				}

@@ -48,7 +48,8 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 	}
 	d := &distribution{unit: m.Unit, quantiles: m.Quantiles, sortedValuesPerRun: sorted}
 	if !(width > 0) {
-		d.binEdges, d.binFractions = []float64{low, high}, []float64{1}
+		d.binEdges = []float64{low, high}
+		d.binFractions = []float64{1}
 		return d
 	}
 	for i := 0; i == 0 || d.binEdges[i-1] < high; i++ {
@@ -98,7 +99,9 @@ func (d *distribution) buildAxis() valueAxis {
 		top = max(top, l.value)
 	}
 	if a.logarithmic {
-		a.unitScaleFactor, a.minCoordinate, a.maxCoordinate = 1, minNonzero, top*1.1
+		a.unitScaleFactor = 1
+		a.minCoordinate = minNonzero
+		a.maxCoordinate = top * 1.1
 		if low == 0 {
 			a.zeroPosition = minNonzero / math.Pow(top/minNonzero, 0.07)
 			a.minCoordinate = a.zeroPosition
@@ -111,8 +114,11 @@ func (d *distribution) buildAxis() valueAxis {
 	if padding <= 0 {
 		padding = max(math.Abs(top)*0.05, 0.5)
 	}
-	a.unitScaleFactor, a.label, a.ticker = m.conversionFactor, m.axisLabel(), linearTicks{}
-	a.minCoordinate, a.maxCoordinate = (low-padding)*m.conversionFactor, (top+padding)*m.conversionFactor
+	a.unitScaleFactor = m.conversionFactor
+	a.label = m.axisLabel()
+	a.ticker = linearTicks{}
+	a.minCoordinate = (low - padding) * m.conversionFactor
+	a.maxCoordinate = (top + padding) * m.conversionFactor
 	if low >= 0 {
 		a.minCoordinate = max(a.minCoordinate, -padding*m.conversionFactor/2)
 	}
@@ -154,7 +160,8 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 		description = "one value per " + runNoun(set) + ", " + format.Count(len(d.sortedValuesPerRun), runNoun(set))
 	}
 	a := d.buildAxis()
-	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
+	histogram := d.histogramPanel(&a)
+	cdf := d.cdfPanel(&a)
 	return &Figure{
 		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: description, HTMLCaption: metricDescription(m.Name) + "; " + description,
 		width: figureWidth, height: 300,
@@ -187,7 +194,8 @@ func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
 	p := newPanel()
 	p.Y.Label.Text = label
 	p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}
-	p.X.Tick.Marker, p.X.Label.Text = a.ticker, a.label
+	p.X.Tick.Marker = a.ticker
+	p.X.Label.Text = a.label
 	p.X.Min, p.X.Max = a.minCoordinate, a.maxCoordinate
 	if a.logarithmic {
 		p.X.Scale = plot.LogScale{}
@@ -292,11 +300,13 @@ func (d *distribution) tooltips(a *valueAxis, p *plot.Plot, above, below draw.Ca
 		box := vg.Rectangle{Min: vg.Point{X: x(a.coordinateOf(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.coordinateOf(high)), Y: above.Max.Y}}
 		if box.Max.X-box.Min.X < 3 {
 			middle := (box.Min.X + box.Max.X) / 2
-			box.Min.X, box.Max.X = middle-1.5, middle+1.5
+			box.Min.X = middle - 1.5
+			box.Max.X = middle + 1.5
 		}
 		span := format.Interval(low, high, d.unit)
 		if a.zeroPosition > 0 && i == 0 {
-			span, high = "exactly 0", 0
+			span = "exactly 0"
+			high = 0
 		}
 		text := []string{
 			span + ": " + format.Percent(share),

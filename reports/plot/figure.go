@@ -113,13 +113,15 @@ type legendPosition struct {
 
 // layOutLegend places the legend entries side by side, wrapping as needed.
 func (f *Figure) layOutLegend() []legendPosition {
-	style, width := textStyle(labelFontSize, textColour(), false), f.width-2*marginPoints
+	style := textStyle(labelFontSize, textColour(), false)
+	width := f.width - 2*marginPoints
 	var positions []legendPosition
 	var next legendPosition
 	for _, k := range f.legendEntries {
 		next.text = ellipsize(style, k.text, width-22)
 		if next.x > 0 && next.x+22+style.Width(next.text) > width {
-			next.x, next.line = 0, next.line+1
+			next.x = 0
+			next.line++
 		}
 		positions = append(positions, next)
 		next.x += 22 + style.Width(next.text) + 14
@@ -207,7 +209,8 @@ func newPanel() *plot.Plot {
 		a.Tick.Label.Color = mutedColour()
 		a.Color = mutedColour()
 		a.Tick.Color = mutedColour()
-		a.LineStyle.Width, a.Tick.LineStyle.Width = 0.5, 0.5
+		a.LineStyle.Width = 0.5
+		a.Tick.LineStyle.Width = 0.5
 		a.Tick.Length = 3
 		a.Padding = 2
 	}

@@ -31,7 +31,8 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 			continue
 		}
 		kept = append(kept, p)
-		low, high = min(low, p.Measured, p.Fitted), max(high, p.Measured, p.Fitted)
+		low = min(low, p.Measured, p.Fitted)
+		high = max(high, p.Measured, p.Fitted)
 		if !slices.Contains(groups, p.Category) {
 			groups = append(groups, p.Category)
 		}
@@ -40,17 +41,27 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 		return nil
 	}
 	p := newPanel()
-	p.X.Label.Text, p.Y.Label.Text = "measured", "fitted"
-	p.X.Scale, p.Y.Scale = plot.LogScale{}, plot.LogScale{}
-	p.X.Tick.Marker, p.Y.Tick.Marker = logTicks{unit}, logTicks{unit}
+	p.X.Label.Text = "measured"
+	p.Y.Label.Text = "fitted"
+	p.X.Scale = plot.LogScale{}
+	p.Y.Scale = plot.LogScale{}
+	p.X.Tick.Marker = logTicks{unit}
+	p.Y.Tick.Marker = logTicks{unit}
 	low, high = low/1.3, high*1.3
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high
+	p.X.Min = low
+	p.X.Max = high
+	p.Y.Min = low
+	p.Y.Max = high
 	p.Add(
 		newGrid(),
 		&plotter.Polygon{XYs: []plotter.XYs{{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}}}, Color: translucentBlue()},
 		&plotter.Line{XYs: plotter.XYs{{X: low, Y: low}, {X: high, Y: high}}, LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8}},
 	)
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high // Restore the axis ranges, because adding the 10 % band widened them.
+	// Restore the axis ranges, because adding the 10 % band widened them.
+	p.X.Min = low
+	p.X.Max = high
+	p.Y.Min = low
+	p.Y.Max = high
 	f := &Figure{
 		Name: "fitted", Title: title, Subtitle: subtitle, width: 560, height: 560,
 		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue())},
@@ -90,7 +101,8 @@ func (m *calibrationPointMarker) Plot(c draw.Canvas, p *plot.Plot) {
 	at := vg.Point{X: x(m.Measured), Y: y(m.Fitted)}
 	if m.LogStdErr > 0 {
 		factor := math.Exp(1.96 * m.LogStdErr)
-		low, high := max(m.Measured/factor, p.X.Min), min(m.Measured*factor, p.X.Max)
+		low := max(m.Measured/factor, p.X.Min)
+		high := min(m.Measured*factor, p.X.Max)
 		c.StrokeLine2(draw.LineStyle{Color: m.style.Color, Width: 0.7}, x(low), at.Y, x(high), at.Y)
 	}
 	c.DrawGlyph(m.style, at)

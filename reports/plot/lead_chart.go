@@ -43,7 +43,8 @@ func WrongResultsLeadChart(set *result.Set) *Figure {
 // shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
 // which the served rate keeps up again. A recovery before minFullRecoverySeconds is marked as partial.
 func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullRecoverySeconds float64, lines []chartLine) *Figure {
-	offered, served := lines[0].timeSeries, lines[1].timeSeries
+	offered := lines[0].timeSeries
+	served := lines[1].timeSeries
 	ch := newLeadChart(set, unit, lines...)
 	if offered == nil || served == nil {
 		return ch.toLeadFigure(set, title)
@@ -127,7 +128,8 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 		return nil
 	}
 	if set.Replications > 1 {
-		line.bandColour, line.bandLegendNoun = translucentBlue(), runNoun(set)+"s"
+		line.bandColour = translucentBlue()
+		line.bandLegendNoun = runNoun(set) + "s"
 	}
 	ch := newLeadChart(set, "s", line)
 	peak := maxOrZero(line.meanValues)
@@ -163,7 +165,8 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 	if peak < 1 || label != "" && hasDrain && len(result.DropNaN(drain.PerRunValues("value"))) == 0 {
 		return 0, false
 	}
-	relapses, top := 0, slices.Index(lag.Mean, peak)
+	relapses := 0
+	top := slices.Index(lag.Mean, peak)
 	for i := top; i < len(lag.Mean) && relapses < 2; i++ {
 		if i > top && lag.Mean[i] > peak/2 && lag.Mean[i-1] <= peak/2 {
 			relapses++

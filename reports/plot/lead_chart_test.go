@@ -48,7 +48,8 @@ func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) 
 	t.Parallel()
 	run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90, 90).WithSeries("records.acked", 90, 0, 170, 87, 87, 99, 90)
 	set := resultWithSeries(t, 10*time.Second, run)
-	set.Metrics, set.About.Text = []result.Metric{{Name: "produce.stall", Mean: 38}}, "cluster: {zones: 3}"
+	set.Metrics = []result.Metric{{Name: "produce.stall", Mean: 38}}
+	set.About.Text = "cluster: {zones: 3}"
 	golden.NewMessages(t).Check(t, "a stall of 38 s", wordLabels(renderInline(t, plot.WritesLeadChart(set))))
 }
 

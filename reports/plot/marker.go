@@ -33,7 +33,8 @@ func faultMarkers(faults []result.Fault) []marker {
 	var markers []marker
 	for _, f := range faults {
 		m := instantMarker(f.At.Seconds(), f.Words, violet())
-		m.description, m.shade = f.Words, faultShade()
+		m.description = f.Words
+		m.shade = faultShade()
 		if len(faults) > 1 {
 			m.label = f.ShortName()
 		}
@@ -142,7 +143,8 @@ const (
 // not cross the labels below its own.
 func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
 	area := p.DataCanvas(draw.Canvas{Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}}})
-	width, style := area.Size().X, textStyle(tickFontSize, textColour(), false)
+	width := area.Size().X
+	style := textStyle(tickFontSize, textColour(), false)
 	var labels []placedLabel
 	for i := range markers {
 		m := &markers[i]
@@ -172,14 +174,16 @@ func (lane *labelLane) add(l placedLabel) {
 	var isTaken [maxLabelRows]bool
 	for _, other := range lane.labels {
 		if other.left < l.right && l.left < other.right {
-			isTaken[other.row], l.row = true, max(l.row, other.row+1)
+			isTaken[other.row] = true
+			l.row = max(l.row, other.row+1)
 		}
 	}
 	if l.row == maxLabelRows {
 		l.row = slices.Index(isTaken[:], false)
 	}
 	if l.row >= 0 {
-		lane.labels, lane.rowCount = append(lane.labels, l), max(lane.rowCount, l.row+1)
+		lane.labels = append(lane.labels, l)
+		lane.rowCount = max(lane.rowCount, l.row+1)
 	}
 }
 
@@ -194,7 +198,8 @@ func (lane *labelLane) draw(area draw.Canvas) {
 	}
 	for i := range lane.labels {
 		l := &lane.labels[i]
-		left, right := area.Min.X+l.left+labelPadding, area.Min.X+l.right-labelPadding
+		left := area.Min.X + l.left + labelPadding
+		right := area.Min.X + l.right - labelPadding
 		area.SetColor(backgroundColour())
 		area.Fill(vg.Rectangle{Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)}}.Path())
 		area.FillText(textStyle(tickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)

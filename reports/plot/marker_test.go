@@ -8,7 +8,10 @@ import (
 func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 	t.Parallel()
 	p := newPanel()
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 100, 0, 1
+	p.X.Min = 0
+	p.X.Max = 100
+	p.Y.Min = 0
+	p.Y.Max = 1
 	var markers []marker
 	for _, at := range []float64{0, 10, 11, 12, 50, 51, 97, 98, 99} {
 		markers = append(markers, instantMarker(at, "broker crash", violet()))

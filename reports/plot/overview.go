@@ -67,7 +67,8 @@ const overviewAxisLimitInHalfWidths = 3.0
 // draw draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
 func (o *overviewChart) draw(c draw.Canvas) {
-	name, figure := textStyle(labelFontSize, textColour(), false), textStyle(labelFontSize-0.5, mutedColour(), false)
+	name := textStyle(labelFontSize, textColour(), false)
+	figure := textStyle(labelFontSize-0.5, mutedColour(), false)
 	x := func(v float64) vg.Length {
 		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
@@ -105,7 +106,8 @@ func ellipsize(style draw.TextStyle, text string, width vg.Length) string {
 
 func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float64) vg.Length, y vg.Length) {
 	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
-	middle, half := (low+high)/2, (high-low)/2
+	middle := (low + high) / 2
+	half := (high - low) / 2
 	position := func(v float64) float64 {
 		switch {
 		case half > 0:
@@ -119,10 +121,12 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
 	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5, x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
-		at, style := position(v), insideIntervalDotStyle()
+		at := position(v)
+		style := insideIntervalDotStyle()
 		switch {
 		case math.Abs(at) > overviewAxisLimitInHalfWidths:
-			at, style = math.Copysign(overviewAxisLimitInHalfWidths, at), offScaleDotStyle()
+			at = math.Copysign(overviewAxisLimitInHalfWidths, at)
+			style = offScaleDotStyle()
 		case v < low || v > high:
 			style = outsideIntervalDotStyle()
 		}

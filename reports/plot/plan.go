@@ -55,7 +55,8 @@ func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
 		}
 		if busiest == nil {
 			busiest = &timeSeries{timesSeconds: line.timesSeconds, meanValues: slices.Repeat([]float64{math.NaN()}, len(load))}
-			busiest.minValues, busiest.maxValues = busiest.meanValues, busiest.meanValues
+			busiest.minValues = busiest.meanValues
+			busiest.maxValues = busiest.meanValues
 		}
 		for i, v := range load {
 			if math.IsNaN(busiest.meanValues[i]) || limit.IdleLoad+v > busiest.meanValues[i] {

@@ -28,7 +28,8 @@ import (
 func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *result.Set {
 	t.Helper()
 	header := resulttest.NewExampleHeader()
-	header.Origin, header.About = origin, crashScenario()
+	header.Origin = origin
+	header.About = crashScenario()
 	header.Grid = result.Grid{Step: time.Second, Count: 41}
 	var all []*resulttest.RunBuilder
 	for i := range n {

@@ -27,7 +27,8 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	p := newPanel()
 	p.X.Label.Text = m.axisLabel()
 	p.Y.Label.Text = "cumulative probability"
-	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}, linearTicks{}
+	p.X.Tick.Marker = linearTicks{narrowPanelTickCount}
+	p.Y.Tick.Marker = linearTicks{}
 	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
 	if row.Statistic == "value" {
 		p.X.Tick.Marker = linearTicks{}
@@ -36,7 +37,8 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
 		p.Title.TextStyle.Color = orange()
 	}
-	p.X.Min, p.X.Max = slices.Min(all)*m.conversionFactor, slices.Max(all)*m.conversionFactor
+	p.X.Min = slices.Min(all) * m.conversionFactor
+	p.X.Max = slices.Max(all) * m.conversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
 	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor, p.X.Max-p.X.Min), newGrid())
@@ -132,12 +134,16 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 	p.X.Label.Text = "percentile"
 	p.X.Tick.Marker = percentileTicks{}
 	lowest, highest := valueRange(d.Low, d.High, d.Measured)
-	scale, logarithmic := 1.0, lowest > 0 && highest > logScaleThresholdRatio*lowest
+	scale := 1.0
+	logarithmic := lowest > 0 && highest > logScaleThresholdRatio*lowest
 	if logarithmic {
-		p.Y.Scale, p.Y.Tick.Marker = plot.LogScale{}, logTicks{d.Unit}
+		p.Y.Scale = plot.LogScale{}
+		p.Y.Tick.Marker = logTicks{d.Unit}
 	} else {
 		m := displayUnitFor(d.Unit, highest)
-		scale, p.Y.Label.Text, p.Y.Tick.Marker = m.conversionFactor, m.axisLabel(), linearTicks{}
+		scale = m.conversionFactor
+		p.Y.Label.Text = m.axisLabel()
+		p.Y.Tick.Marker = linearTicks{}
 	}
 	p.Add(newGrid())
 	if !slices.Equal(d.Low, d.High) {

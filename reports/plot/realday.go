@@ -25,7 +25,9 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 		if l.SimulatedValues != nil {
 			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.SimulatedValues), label: "simulated", colour: blue(), bandLegendNoun: "runs"}
 			if l.SimulatedMin != nil {
-				simulated.minValues, simulated.maxValues, simulated.bandColour = l.SimulatedMin, l.SimulatedMax, translucentBlue()
+				simulated.minValues = l.SimulatedMin
+				simulated.maxValues = l.SimulatedMax
+				simulated.bandColour = translucentBlue()
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
@@ -57,8 +59,10 @@ const maxTimeOfDayTicks = 7
 
 // Ticks implements plot.Ticker. Ticks fall on round clock times.
 func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
-	from, to := secondsToDuration(low)+t.startTimeOfDay, secondsToDuration(high)+t.startTimeOfDay
-	minutes, maxTicks := 1, maxTimeOfDayTicks
+	from := secondsToDuration(low) + t.startTimeOfDay
+	to := secondsToDuration(high) + t.startTimeOfDay
+	minutes := 1
+	maxTicks := maxTimeOfDayTicks
 	spansDays := to-from > 25*time.Hour // Allow an hour for the drain period after a run of one day.
 	if spansDays {
 		maxTicks = maxTimeOfDayTicks - 2 // Labels that include the day are twice as wide.

@@ -82,7 +82,8 @@ func (b *timeChartBuilder) requestLines() []chartLine {
 func (b *timeChartBuilder) wrongResultsLine() chartLine {
 	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", orange())
 	if b.set.Replications > 1 {
-		line.bandColour, line.bandLegendNoun = translucentOrange(), runNoun(b.set)+"s"
+		line.bandColour = translucentOrange()
+		line.bandLegendNoun = runNoun(b.set) + "s"
 	}
 	return line
 }
@@ -117,12 +118,14 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 		lines = append(lines, l)
 	}
 	if len(lines) == 1 && b.set.Replications > 1 {
-		lines[0].bandColour, lines[0].bandLegendNoun = translucentBlue(), runNoun(b.set)+"s"
+		lines[0].bandColour = translucentBlue()
+		lines[0].bandLegendNoun = runNoun(b.set) + "s"
 	}
 	f := b.addChart(name, title, unit, lines...)
 	if f != nil && len(lines) < len(all) {
 		note := fmt.Sprintf("top %d of %s", len(lines), format.Count(len(all), key))
-		f.Subtitle, f.HTMLCaption = f.Subtitle+"; "+note, note
+		f.Subtitle = f.Subtitle + "; " + note
+		f.HTMLCaption = note
 	}
 	if f != nil && len(lines) > 1 && b.set.Replications > 1 { // Several lines have no band that would show the worst run.
 		f.HTMLCaption = strings.TrimPrefix(f.HTMLCaption+"; averaged over the "+runNoun(b.set)+"s, so peaks are lower than in the worst "+runNoun(b.set), "; ")
@@ -151,7 +154,8 @@ func lineLabel(series, key string) string {
 	_, labels, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
 	cluster, label, hasCluster := strings.Cut(labels, ",")
 	if !hasCluster {
-		cluster, label = "", labels
+		cluster = ""
+		label = labels
 	}
 	value, found := strings.CutPrefix(label, key+"=")
 	if !found {

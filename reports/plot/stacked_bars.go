@@ -37,12 +37,15 @@ func (s *StackedBarChart) Figure() *Figure {
 }
 
 func (s *StackedBarChart) draw(c draw.Canvas) {
-	style, scale, labelWidth := textStyle(tickFontSize, textColour(), false), 0.0, vg.Length(0)
+	style := textStyle(tickFontSize, textColour(), false)
+	scale := 0.0
+	labelWidth := vg.Length(0)
 	for _, row := range s.Rows {
 		scale, labelWidth = max(scale, row.Total.Value), max(labelWidth, style.Width(row.Total.Label))
 	}
 	for i, row := range s.Rows {
-		top, left := c.Max.Y-vg.Length(stackedRowHeight*i), c.Min.X
+		top := c.Max.Y - vg.Length(stackedRowHeight*i)
+		left := c.Min.X
 		c.FillText(barNameStyle(row.BarRow), vg.Point{X: left, Y: top}, ellipsize(barNameStyle(row.BarRow), row.Name, c.Size().X))
 		top -= barNameHeight
 		for k, part := range row.Parts {
@@ -59,7 +62,8 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 
 func (s *StackedBarChart) tooltips(c draw.Canvas) (all []tooltip) {
 	for i, row := range s.Rows {
-		lines, top := []string{row.Name + ": " + row.Total.Label}, c.Max.Y-vg.Length(stackedRowHeight*i)
+		lines := []string{row.Name + ": " + row.Total.Label}
+		top := c.Max.Y - vg.Length(stackedRowHeight*i)
 		for k, part := range row.Parts {
 			lines = append(lines, s.Parts[k]+": "+part.Label)
 		}

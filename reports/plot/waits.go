@@ -37,11 +37,14 @@ func WaitChart(about *result.About, t *wait.Timeline, name, title, caption strin
 	for i := range stack.bands {
 		f.legendEntries = append(f.legendEntries, numberedLegend(i+1, stack.bands[i].label, stack.bands[i].colour))
 	}
-	ch, unit := newTimeChart(about, "s", stack.bands...), displayUnitFor("s", stack.peakSeconds)
+	ch := newTimeChart(about, "s", stack.bands...)
+	unit := displayUnitFor("s", stack.peakSeconds)
 	stack.scale = unit.conversionFactor
 	p := ch.newTimePanel(unit)
-	p.X.Min, p.X.Max = 0, max(about.Duration.Seconds(), stack.step*float64(stack.intervalCount))
-	p.Y.Min, p.Y.Max = 0, stack.peakSeconds*stack.scale*yAxisHeadroomFactor
+	p.X.Min = 0
+	p.X.Max = max(about.Duration.Seconds(), stack.step*float64(stack.intervalCount))
+	p.Y.Min = 0
+	p.Y.Max = stack.peakSeconds * stack.scale * yAxisHeadroomFactor
 	p.Add(stack)
 	ch.attachPanel(f, p, func(p *plot.Plot, c draw.Canvas) []tooltip { return stack.tooltips(ch, p, c) })
 	return f
@@ -92,7 +95,8 @@ func newWaitStack(t *wait.Timeline) *waitStack {
 // Plot implements plot.Plotter.
 func (s *waitStack) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	totals, bands := make([]float64, s.intervalCount), make([][]vg.Rectangle, len(s.bands))
+	totals := make([]float64, s.intervalCount)
+	bands := make([][]vg.Rectangle, len(s.bands))
 	for b := range s.bands {
 		for i, seconds := range s.bands[b].meanValues {
 			bottom := totals[i]
@@ -131,7 +135,8 @@ func drawBandNumbers(c draw.Canvas, bands [][]vg.Rectangle) {
 		}
 		isNear := func(p vg.Point) bool { return max(p.X-at.X, at.X-p.X, p.Y-at.Y, at.Y-p.Y) < bandNumberSize }
 		if spike.Size().Y > bandNumberSize && !slices.ContainsFunc(taken, isNear) {
-			style, text := textStyle(tickFontSize, textColour(), false), strconv.Itoa(b+1)
+			style := textStyle(tickFontSize, textColour(), false)
+			text := strconv.Itoa(b + 1)
 			drawLabel(c, style, vg.Point{X: at.X - style.Width(text)/2, Y: at.Y + tickFontSize/2}, text)
 			taken = append(taken, at)
 		}
@@ -176,7 +181,9 @@ func placeBandNumber(columns []vg.Rectangle) (at vg.Point, fits bool) {
 			box.Min.Y, box.Max = max(box.Min.Y, next.Min.Y), vg.Point{X: next.Max.X, Y: min(box.Max.Y, next.Max.Y)}
 		}
 		if size := box.Size(); size.X >= bandNumberSize && size.Y > tallest {
-			tallest, at, fits = size.Y, centerOf(box), true
+			tallest = size.Y
+			at = centerOf(box)
+			fits = true
 		}
 	}
 	return at, fits
@@ -189,7 +196,8 @@ func centerOf(box vg.Rectangle) vg.Point {
 // drawBandNumber draws in black, because the colors of reasons are the same in both themes.
 func drawBandNumber(c draw.Canvas, center vg.Point, number int) {
 	style := textStyle(tickFontSize, color.Black, false)
-	style.XAlign, style.YAlign = draw.XCenter, draw.YCenter
+	style.XAlign = draw.XCenter
+	style.YAlign = draw.YCenter
 	c.FillText(style, center, strconv.Itoa(number))
 }
 

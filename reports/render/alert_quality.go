@@ -23,7 +23,8 @@ func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions)
 		}
 	}
 	if len(undetected) > 0 {
-		d.verdict.details, d.verdict.style = "Not detected in time: "+strings.Join(undetected, "; ")+".", styleError
+		d.verdict.details = "Not detected in time: " + strings.Join(undetected, "; ") + "."
+		d.verdict.style = styleError
 	} else if q.FalseAlarmsPerMonth() > 0 {
 		d.verdict.style = styleWarning
 	}
@@ -71,7 +72,8 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryL
 // SummarizeAlertQuality returns one sentence on how many significant failures the alert rules
 // detect and how many false alarms they raise.
 func SummarizeAlertQuality(q *quality.Quality) string {
-	significant, detected := 0, 0
+	significant := 0
+	detected := 0
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant {
 			significant++
@@ -95,7 +97,8 @@ func failureColumnLetter(failure int) string { return string(rune('A' + failure)
 func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 	for i := range q.Failures {
 		f := &q.Failures[i]
-		text, s := "no alert", styleNormal
+		text := "no alert"
+		s := styleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
 			text = f.EarliestDetection.Rule + " after " + format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
@@ -104,7 +107,8 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 		}
 		switch {
 		case !f.IsSignificant:
-			text, s = "no impact; "+text, styleFaint
+			text = "no impact; " + text
+			s = styleFaint
 		case !f.DetectedInTime:
 			s = styleError
 		}
@@ -121,7 +125,8 @@ func detectionMatrixBlocks(q *quality.Quality) []block {
 	var detected []*quality.Failure
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
-			detected, matrix.headers = append(detected, f), append(matrix.headers, columnHeader{failureColumnLetter(i), 0})
+			detected = append(detected, f)
+			matrix.headers = append(matrix.headers, columnHeader{failureColumnLetter(i), 0})
 		}
 	}
 	hasPartialDetection := false

@@ -222,9 +222,11 @@ func joinWithLimit(items []string, limit int) string {
 // even when the cluster is unhealthy.
 func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 	var rules, selectors [2][]string // rule names and unmatched selectors: [0] of partly evaluated rules, [1] of unevaluated rules
-	listed, similarSeriesBySelector := [2]map[string]bool{{}, {}}, map[string][]string{}
+	listed := [2]map[string]bool{{}, {}}
+	similarSeriesBySelector := map[string][]string{}
 	for i := range alerts {
-		a, kind := &alerts[i], 0
+		a := &alerts[i]
+		kind := 0
 		if a.Error != "" {
 			sentences = append(sentences, a.Rule+" cannot be evaluated: "+a.Error)
 		}
@@ -236,7 +238,9 @@ func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 		}
 		for _, text := range a.Unknown {
 			if !listed[kind][text] {
-				listed[kind][text], similarSeriesBySelector[text], selectors[kind] = true, a.Nearest[text], append(selectors[kind], text)
+				listed[kind][text] = true
+				similarSeriesBySelector[text] = a.Nearest[text]
+				selectors[kind] = append(selectors[kind], text)
 			}
 		}
 	}
@@ -320,7 +324,8 @@ func alertComparisonTable(a, b []result.Alert) *table {
 		for _, x := range result.MergeAlertsByName(alerts) {
 			i, found := rowByRule[x.Rule]
 			if !found {
-				i, t.rows = len(t.rows), append(t.rows, tableRow{name: x.Rule, cells: []string{"no such rule", "no such rule"}})
+				i = len(t.rows)
+				t.rows = append(t.rows, tableRow{name: x.Rule, cells: []string{"no such rule", "no such rule"}})
 				rowByRule[x.Rule] = i
 			}
 			t.rows[i].cells[side] = formatAlertOutcome(&x)

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
 // WriteGitHubAnnotations writes the findings of `kafkasim check` that need attention as workflow
@@ -24,7 +24,8 @@ func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 			if c := &scenarioReports[i]; rank < len(c.Findings) {
 				more = true
 				errorCommand, warningCommand := formatGitHubAnnotation(c, &c.Findings[rank])
-				errors, warnings = errors+errorCommand, warnings+warningCommand
+				errors += errorCommand
+				warnings += warningCommand
 			}
 		}
 	}
@@ -41,7 +42,8 @@ func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorComma
 	if f.Detail != "" {
 		text += " (" + f.Detail + ")"
 	}
-	at, title := configfile.Location{File: cmp.Or(f.File, c.Source), Line: f.Line}, "kafkasim: "+c.Name
+	at := configfile.Location{File: cmp.Or(f.File, c.Source), Line: f.Line}
+	title := "kafkasim: " + c.Name
 	switch f.Severity {
 	case gate.SeverityFailure:
 		return workflowCommand("error", at, title, text), ""

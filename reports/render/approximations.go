@@ -37,7 +37,8 @@ func describeBasis(sets ...*result.Set) string {
 	}
 	var merged result.Set
 	for _, set := range sets {
-		merged.Approximations, merged.Objectives = append(merged.Approximations, set.Approximations...), append(merged.Objectives, set.Objectives...)
+		merged.Approximations = append(merged.Approximations, set.Approximations...)
+		merged.Objectives = append(merged.Objectives, set.Objectives...)
 	}
 	return "These results were " + origin + "." + prefixIfAny(" ", describeApproximations(&merged))
 }

@@ -41,15 +41,21 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 		cluster, _, _ := strings.Cut(labels, "broker=")
 		k := slices.Index(clusters, cluster)
 		if k < 0 {
-			k, clusters, leaders = len(clusters), append(clusters, cluster), append(leaders, nil)
+			k = len(clusters)
+			clusters = append(clusters, cluster)
+			leaders = append(leaders, nil)
 		}
 		leaders[k] = append(leaders[k], s)
 	}
 	addsBrokers := set.About.HasScheduledFault(scenario.AddBrokers)
 	for k, brokers := range leaders {
-		sum, least, most := 0.0, math.Inf(1), 0.0
+		sum := 0.0
+		least := math.Inf(1)
+		most := 0.0
 		for _, s := range brokers { // Take the extremes over all runs rather than the mean, because replica placement differs between runs.
-			sum, least, most = sum+s.Mean[0], min(least, s.Min[0]), max(most, s.Max[0])
+			sum += s.Mean[0]
+			least = min(least, s.Min[0])
+			most = max(most, s.Max[0])
 		}
 		even := math.Ceil(math.Round(sum) / float64(len(brokers)))
 		if addsBrokers || even < 2 || most < even+2 || most < 1.75*even {

@@ -65,7 +65,9 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}},
 	} {
 		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
-		set.Plane, set.Grid, set.About.Duration = c.model, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
+		set.Plane = c.model
+		set.Grid = result.Grid{Step: 20 * time.Second, Count: 6}
+		set.About.Duration = time.Hour
 		set.Series = []result.SeriesSummary{timeSeriesOf("lag.records{group=g}", c.lagRecords...), timeSeriesOf("lag.time{group=g}", c.lagSeconds...)}
 		messages.Check(t, fmt.Sprint(c.model, " ", c.lagSeconds), summaryText(summarizeLag(set)))
 	}

@@ -54,7 +54,8 @@ func auditReport(r *audit.Report) *document {
 	for i, g := range groups {
 		shown := inTerminalOnly
 		if isMinor(g) {
-			shown, minor = inFullTerminalOnly, append(minor, g)
+			shown = inFullTerminalOnly
+			minor = append(minor, g)
 		}
 		d.sections = append(d.sections, section{visibility: shown, blocks: []block{findingLines(r, g, false)}},
 			section{id: "finding-" + strconv.Itoa(i+1), title: g.Title, visibility: inPagesOnly, blocks: []block{findingLines(r, g, true)}})
@@ -117,7 +118,8 @@ func minorFindingLines(groups []audit.Group) (lines summaryList) {
 			line.text = "By default, " + g.Findings[0].DefaultEffect
 		}
 		if !slices.Contains(lines, line) {
-			lines, locations = append(lines, line), append(locations, nil)
+			lines = append(lines, line)
+			locations = append(locations, nil)
 		}
 		i := slices.Index(lines, line)
 		locations[i] = append(locations[i], locationsOf(g)...)
@@ -169,7 +171,8 @@ func describeCritical(r *audit.Report) string {
 
 // describeCriticalCount counts the critical findings, and their locations if some have several.
 func describeCriticalCount(groups []audit.Group) string {
-	count, places := countBySeverity(groups, audit.Critical), 0
+	count := countBySeverity(groups, audit.Critical)
+	places := 0
 	for _, g := range groups {
 		if g.Findings[0].Severity == audit.Critical {
 			places += len(locationsOf(g))

@@ -40,7 +40,8 @@ func describeScope(r *audit.Report) string {
 	}
 	where := ""
 	if len(undefined) < len(r.Environments[0].Undefined) { // Other environments have it.
-		undefined, where = r.Environments[0].Undefined, inFirstEnvironment(r)
+		undefined = r.Environments[0].Undefined
+		where = inFirstEnvironment(r)
 	}
 	if len(undefined) == 0 {
 		return ""

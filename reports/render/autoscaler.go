@@ -49,7 +49,8 @@ const maxAutoscalersInSummary = 3
 // summarizeAutoscalers returns summary lines with the size range of each autoscaled group and the
 // number of times it was resized.
 func summarizeAutoscalers(set *result.Set) []summaryLine {
-	groups, whichRun := autoscaledGroups(set), ""
+	groups := autoscaledGroups(set)
+	whichRun := ""
 	if set.Replications > 1 { // Only the first run's decisions are stored.
 		whichRun = " in the first run"
 	}

@@ -25,7 +25,8 @@ const maxJobSummaryBytes = 1<<20 - 8192
 // Scenarios and notes that do not fit in maxJobSummaryBytes are omitted, and only the number of
 // omitted scenarios is shown. It fails only if writing to w fails.
 func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
-	outcomes, size := checkOutcomes(r, true), 0
+	outcomes := checkOutcomes(r, true)
+	size := 0
 	var notes []string
 	for i := range outcomes {
 		entrySize := len(outcomes[i].markdown()) + 1
@@ -38,7 +39,8 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	}
 	for _, note := range checkNotes(r) {
 		if noteSize := len(escapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
-			notes, size = append(notes, note), size+noteSize
+			notes = append(notes, note)
+			size += noteSize
 		}
 	}
 	return checkReport(r, outcomes, notes).writeMarkdown(w)

@@ -63,7 +63,8 @@ func TestCheckStatesCoverageOfYearlyResultsOnce(t *testing.T) {
 	t.Parallel()
 	r := exampleCheckReport()
 	const coverage = "The estimate covers disk failures."
-	r.Scenarios[0].Coverage, r.Scenarios[2].Coverage = coverage, coverage
+	r.Scenarios[0].Coverage = coverage
+	r.Scenarios[2].Coverage = coverage
 	for _, write := range []func(io.Writer, *gate.Report) error{newCheckReportWriter(120), render.WriteCheckMarkdown} {
 		if text := renderCheckReport(t, write, r); strings.Count(text, coverage) != 1 {
 			t.Errorf("want the coverage once:\n%s", text)

@@ -26,7 +26,8 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 		line.text += "; the log cleaners were almost idle"
 	}
 	if set.IsCleanerBehind() {
-		line.text, line.style = line.text+", and "+format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes")+" were waiting at the end", styleWarning
+		line.text = line.text + ", and " + format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes") + " were waiting at the end"
+		line.style = styleWarning
 	}
 	lines = append(lines, line)
 	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {

@@ -45,7 +45,8 @@ func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) e
 // all metrics.
 func comparisonReport(c *compare.Comparison, resultSections ...section) *document {
 	leading := leadingDifferences(c)
-	nameA, nameB := distinctName(&c.A, &c.B), distinctName(&c.B, &c.A)
+	nameA := distinctName(&c.A, &c.B)
+	nameB := distinctName(&c.B, &c.A)
 	d := &document{
 		title: nameA + " vs. " + nameB, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
 		chart:    func() *plot.Figure { return comparisonChart(c, leading) },
@@ -222,7 +223,9 @@ func formatEstimate(v *compare.Estimate, unit string) string {
 // interval. The margin is normally a percentage of the value, as in benchstat. For a ratio it is in
 // percentage points, and for a value of 0 the upper end of the interval is shown instead.
 func formatErrorMargin(v *compare.Estimate, unit string) string {
-	value, low, high := float64(v.Value), float64(v.Low), float64(v.High)
+	value := float64(v.Value)
+	low := float64(v.Low)
+	high := float64(v.High)
 	if v.IsOneSidedBound || math.IsNaN(value) {
 		return ""
 	}
@@ -279,7 +282,8 @@ func formatPairedDifferenceInterval(r *compare.Row) string {
 	if r.PairedDifference == nil {
 		return ""
 	}
-	low, high := float64(r.PairedDifference.Low), float64(r.PairedDifference.High)
+	low := float64(r.PairedDifference.Low)
+	high := float64(r.PairedDifference.High)
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return ""
 	}

@@ -30,7 +30,8 @@ func TestComparisonOfLossesWithFewRuns(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const expired, acked = "lost.expired", "lost.acked"
-	none, millions := resultWithLosses(t, expired, 0, 0, 0, 0), resultWithLosses(t, expired, 25e6, 24e6, 26e6, 25e6)
+	none := resultWithLosses(t, expired, 0, 0, 0, 0)
+	millions := resultWithLosses(t, expired, 25e6, 24e6, 26e6, 25e6)
 	none.SpecSHA256 = "00" + none.SpecSHA256[2:]
 	for name, c := range map[string]struct {
 		a, b    *result.Set

@@ -28,11 +28,14 @@ func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
 func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	var inA, inB []result.Verdict
 	for _, o := range sharedObjectives(c) {
-		inA, inB = append(inA, o.inA), append(inB, o.inB)
+		inA = append(inA, o.inA)
+		inB = append(inB, o.inB)
 	}
 	loser, winner := shortResultNames(c)
 	drawbacks, wins := splitByWinner(shownDifferences(c))
-	isB, letter, verdicts := slices.Contains(inA, result.Fail), "B", inB
+	isB := slices.Contains(inA, result.Fail)
+	letter := "B"
+	verdicts := inB
 	if !isB {
 		loser, winner, drawbacks, wins, letter, verdicts = winner, loser, wins, drawbacks, "A", inA
 	}

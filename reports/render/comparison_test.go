@@ -23,9 +23,13 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 		var runs []*resulttest.RunBuilder
 		for i := range 20 {
 			noise := float64(i * 7 % 20) // The noise depends only on the run index, so that the runs of both results are paired.
-			lost, latencyMillis, stall := 3000+10*noise, 5.2, 15+0.001*noise
+			lost := 3000 + 10*noise
+			latencyMillis := 5.2
+			stall := 15 + 0.001*noise
 			if acksAll {
-				lost, latencyMillis, stall = 0, 6.1+0.01*noise, stall+0.1
+				lost = 0
+				latencyMillis = 6.1 + 0.01*noise
+				stall += 0.1
 			}
 			r := resulttest.NewRunBuilder().WithRecordCount("acked", 36_000).WithRecordCount("delivered", 36_000-lost).WithRecordCount("lost.acked", lost).
 				WithRecordCount("truncated", lost).WithRecordCount("duplicated.consumed", float64(i%3)*100).
@@ -50,7 +54,8 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 
 func mustCompare(t *testing.T, a, b *result.Set, o compare.Options) *compare.Comparison {
 	t.Helper()
-	o.SignificanceLevel, o.KafkasimVersion = 0.05, "0.1.0"
+	o.SignificanceLevel = 0.05
+	o.KafkasimVersion = "0.1.0"
 	c, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: b, Overrides: []string{"producers.playback.config.acks=all"}}, o)
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +89,9 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	if plain != renderComparison(t, c, render.TerminalOptions{Width: 80, ShowAllTables: true}) {
 		t.Error("without its colours the comparison is another")
 	}
-	b.Seed, b.Plane, b.Partial = 2, "flow", true
+	b.Seed = 2
+	b.Plane = "flow"
+	b.Partial = true
 	checkGoldenFile(t, "comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}), render.TerminalOptions{Width: 80, ShowAllTables: true}))
 	var markdown bytes.Buffer
 	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {

@@ -245,7 +245,8 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 		return r.Metric == metricname.RecordsLostUnconfirmed && r.EstimateA.Value+r.EstimateB.Value > 0
 	})
 	if regions := describeCrossRegionComparison(c); regions != nil {
-		sentences, notesTooFewRuns = append(sentences[:1], regions...), false
+		sentences = append(sentences[:1], regions...)
+		notesTooFewRuns = false
 	} else if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c),
 		func(d difference) bool { return d.Metric == metricname.RecordsLostAcked }) {
 		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
@@ -274,7 +275,8 @@ func describeComparedCoverage(c *compare.Comparison) (sentences []string) {
 func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	differences, isKey := notableDifferences(c)
 	if hasNotableTotalLoss(c) {
-		differences, isKey = shownDifferences(c), true
+		differences = shownDifferences(c)
+		isKey = true
 	}
 	winsOfA, winsOfB := splitByWinner(differences)
 	nameA, nameB := shortResultNames(c)
@@ -282,7 +284,8 @@ func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFe
 		return strings.HasPrefix(d.Metric, "records.lost") ||
 			slices.Contains([]string{metricname.RequestsDropped, metricname.RequestsFailed, metricname.RequestsWrong}, d.Metric)
 	}
-	aLosesLess, bLosesLess := slices.ContainsFunc(winsOfA, isLoss), slices.ContainsFunc(winsOfB, isLoss)
+	aLosesLess := slices.ContainsFunc(winsOfA, isLoss)
+	bLosesLess := slices.ContainsFunc(winsOfB, isLoss)
 	switch {
 	case len(differences) == 0:
 		return describeLackOfDifferences(c)
@@ -329,7 +332,8 @@ func describeRecommendation(name string, wins, drawbacks []difference, isB bool)
 func describeGainAndDrawbacks(subject string, wins, drawbacks []difference, isB bool) (sentences []string) {
 	leads := []string{subject, "It also"}
 	if len(wins) > 0 {
-		sentences, leads[0] = []string{subject + " " + wins[0].describeChange(isB) + "."}, "However, it"
+		sentences = []string{subject + " " + wins[0].describeChange(isB) + "."}
+		leads[0] = "However, it"
 	}
 	for i, d := range drawbacks[:min(len(drawbacks), len(leads))] {
 		sentences = append(sentences, leads[i]+" "+d.describeChange(isB)+".")
@@ -403,7 +407,8 @@ func comparisonKeyFigures(differences []difference) (figures []keyFigure) {
 		a, b := d.values()
 		f := keyFigure{label: capitalizeWords(d.title), value: a + " → " + b, note: "A → B: about the same"}
 		if isNotableDifference(d.Row) {
-			f.note, f.style = "A → B: "+verdictLabel(d.Row), comparisonRowStyle(d.Row)
+			f.note = "A → B: " + verdictLabel(d.Row)
+			f.style = comparisonRowStyle(d.Row)
 		} else if d.isUnconfirmed() {
 			f.note = "A → B: unconfirmed"
 		}
@@ -451,12 +456,16 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 			unconfirmed = float64(r.EstimateA.Value + r.EstimateB.Value)
 			fallthrough
 		case metricname.RecordsLostAcked:
-			a, b, found = a+float64(r.EstimateA.Value), b+float64(r.EstimateB.Value), true
+			a += float64(r.EstimateA.Value)
+			b += float64(r.EstimateB.Value)
+			found = true
 		}
 	}
-	verb, noun := " loses ", " acknowledged records per run"
+	verb := " loses "
+	noun := " acknowledged records per run"
 	if unconfirmed > 0 {
-		verb, noun = " silently loses ", " records per run"
+		verb = " silently loses "
+		noun = " records per run"
 	}
 	lost := func(v float64) string { return verb + format.ApproximateQuantity(v, "records") + noun }
 	switch {

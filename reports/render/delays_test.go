@@ -44,7 +44,9 @@ func TestTimesOfPeakAndCatchUpAreMeasured(t *testing.T) {
 	for drainSeconds, want := range map[float64]time.Duration{400: 710 * time.Second, 100: 900 * time.Second, 700: 900 * time.Second} {
 		run := resulttest.NewRunBuilder().WithSeries("lag.time"+label, 0, 290, 300, 80, 0, 0)
 		header := resulttest.NewExampleHeader()
-		header.Plane, header.Grid, header.About = "flow", result.Grid{Step: 5 * time.Minute, Count: 6}, result.About{}
+		header.Plane = "flow"
+		header.Grid = result.Grid{Step: 5 * time.Minute, Count: 6}
+		header.About = result.About{}
 		set := resulttest.NewResultSet(t, header, run.WithValue("lag.drain"+label, drainSeconds))
 		set.Waits = []wait.Wait{{Metric: "lag.time" + label, Statistic: wait.Max, Run: 1, Seconds: 300, At: 310}}
 		if at, known := timeOfPeakLag(set, label); !known || at != 310*time.Second {

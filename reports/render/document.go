@@ -56,7 +56,8 @@ func (d *document) setCaveats(caveats []string, hasModelCaveat bool) {
 		d.verdict.notice = "Warning: " + caveats[0]
 		return
 	}
-	d.caveats, d.verdict.notice = caveats, caveatNotice(len(caveats))
+	d.caveats = caveats
+	d.verdict.notice = caveatNotice(len(caveats))
 	if hasModelCaveat {
 		d.verdict.notice = format.Count(len(caveats), "warning") + " may change this result. See below."
 	}

@@ -53,7 +53,9 @@ func exactMetricsWith(w *result.ExactWindow, outcome result.ExactOutcome) (names
 // describeExactConclusion states in which figures the models differ, and how many windows have no figures.
 func describeExactConclusion(windows [][]result.ExactWindow) string {
 	var differing []string
-	skipped, hasNoise, hasAgreement := 0, false, false
+	skipped := 0
+	hasNoise := false
+	hasAgreement := false
 	for _, entries := range windows {
 		w := &entries[0]
 		if w.Skipped != nil {
@@ -124,7 +126,8 @@ func exactRow(m *scenario.Metric, f result.ExactFigures) tableRow {
 	case result.ExactAgrees:
 		comparison = "similar"
 	case result.ExactDiffers:
-		comparison, row.style = describeExactRatio(f), styleWarning
+		comparison = describeExactRatio(f)
+		row.style = styleWarning
 	case result.ExactWithinNoise:
 		comparison = describeExactRatio(f) + " (noise)"
 	case result.ExactNotReproduced:

@@ -51,7 +51,8 @@ func collectFindings(set *result.Set) []finding {
 	var first, rest []finding
 	for _, f := range all {
 		if slices.ContainsFunc(failed, f.explains) {
-			f.isMinor, f.style = false, styleError
+			f.isMinor = false
+			f.style = styleError
 			first = append(first, f)
 		} else {
 			rest = append(rest, f)
@@ -75,9 +76,14 @@ func lossFindings(set *result.Set) (all []finding) {
 		if !found || !(m.Mean > 0) {
 			continue
 		}
-		count, qualifier, runs, worstRunNote := m.Mean, "about ", "", ""
+		count := m.Mean
+		qualifier := "about "
+		runs := ""
+		worstRunNote := ""
 		if n := countNonZeroRuns(m); n > 0 && (2*n < set.Replications || m.Mean < 1) { // Report the worst run, because the mean of a rare loss is not typical of any run.
-			count, qualifier, runs = worstRunValue(m, false), "up to ", fmt.Sprintf(" in %d of %d runs", n, set.Replications)
+			count = worstRunValue(m, false)
+			qualifier = "up to "
+			runs = fmt.Sprintf(" in %d of %d runs", n, set.Replications)
 			worstRunNote = fmt.Sprintf("in the worst of %d runs", set.Replications)
 		}
 		topics := formatTopicNames(set, set.TopicsWithLoss(kind.metricName))
@@ -117,23 +123,30 @@ func riskFindings(set *result.Set) []finding {
 	switch truncated := set.MeanOrZero(metricname.RecordsTruncated); {
 	case truncated > 0:
 		value := format.ApproximateQuantity(truncated, "records")
-		title, event := "Records truncated", "truncated from the log"
+		title := "Records truncated"
+		event := "truncated from the log"
 		if set.HasDestroyedPrimary() {
-			title, event = "Records destroyed", "destroyed with the primary cluster"
+			title = "Records destroyed"
+			event = "destroyed with the primary cluster"
 		}
 		f.clause = "about " + value + " acknowledged records are " + event + " after consumers have read them"
 		if value == "1" {
 			f.clause = "1 acknowledged record is " + event + " after consumers have read it"
 		}
-		f.metrics, f.figures = []string{metricname.RecordsTruncated}, []keyFigure{{
+		f.metrics = []string{metricname.RecordsTruncated}
+		f.figures = []keyFigure{{
 			title, value,
 			"after they were read", styleWarning,
 		}}
 	case atRisk > 0 && !lacksOnlyELR(set):
 		// The risk with acks=1 comes first. With acks=all, it usually means only that no proof applies.
-		clause, remedy, topics := "acknowledged records might be lost", "", result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set)
+		clause := "acknowledged records might be lost"
+		remedy := ""
+		topics := result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set)
 		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
-			clause, atRisk, topics = "producers with acks=1 can lose acknowledged records", min(atRisk, records), acksOneTopics
+			clause = "producers with acks=1 can lose acknowledged records"
+			atRisk = min(atRisk, records)
+			topics = acksOneTopics
 			remedy = " To protect them, use acks=all with three replicas and min.insync.replicas=2."
 		} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
@@ -141,7 +154,8 @@ func riskFindings(set *result.Set) []finding {
 		value := format.ApproximateQuantity(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but in the worst case " + value + " records could be lost." + remedy
-		f.metrics, f.figures = []string{metricname.LossBoundAcked}, []keyFigure{{
+		f.metrics = []string{metricname.LossBoundAcked}
+		f.figures = []keyFigure{{
 			"Records at risk", value,
 			"none lost" + runCountSuffix(set), styleWarning,
 		}}
@@ -196,9 +210,11 @@ func operationFindings(set *result.Set) (all []finding) {
 		switch m, found := set.Metric(op.metric); {
 		case found && !math.IsNaN(m.Mean):
 			duration := format.ApproximateQuantity(m.Mean, "s")
-			f.clause, f.figures = "the "+op.name+" takes "+duration+observedRunsSuffix(set, m), []keyFigure{{label: format.Capitalize(op.name), value: duration}}
+			f.clause = "the " + op.name + " takes " + duration + observedRunsSuffix(set, m)
+			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: duration}}
 		case isOperationUnfinished(set, op.metric):
-			f.clause, f.style = "the "+op.name+" does not finish within "+format.ApproximateQuantity(set.About.Duration.Seconds(), "s"), styleWarning
+			f.clause = "the " + op.name + " does not finish within " + format.ApproximateQuantity(set.About.Duration.Seconds(), "s")
+			f.style = styleWarning
 			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished", style: styleWarning}}
 		default:
 			continue
@@ -214,7 +230,8 @@ func delayFindings(set *result.Set) (all []finding) {
 	const dominantRatio = 3
 	stall := set.MaxOrZero(metricname.ProduceStall)
 	if stall >= minNoticeableSeconds {
-		value, topics := format.ApproximateQuantity(stall, "s"), formatTopicNames(set, set.StalledTopics())
+		value := format.ApproximateQuantity(stall, "s")
+		topics := formatTopicNames(set, set.StalledTopics())
 		all = append(all, finding{
 			clause:  "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value,
 			metrics: []string{metricname.ProduceStall}, style: styleWarning,
@@ -231,7 +248,8 @@ func delayFindings(set *result.Set) (all []finding) {
 		return slices.Insert(all, 0, f)
 	}
 	if lag < 1.5*stall {
-		f.isMinor, f.figures = true, f.figures[:1]
+		f.isMinor = true
+		f.figures = f.figures[:1]
 	}
 	return append(all, f)
 }
@@ -248,7 +266,8 @@ func reportedLagLabel(set *result.Set) string {
 }
 
 func lagFinding(set *result.Set, label string) finding {
-	value, when := format.ApproximateQuantity(set.MaxOrZero(metricname.LagTime+label), "s"), ""
+	value := format.ApproximateQuantity(set.MaxOrZero(metricname.LagTime+label), "s")
+	when := ""
 	peak, isPeakKnown := timeOfPeakLag(set, label)
 	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
 		when = " at " + clock.Format(peak)

@@ -14,7 +14,8 @@ import (
 // If previous is not nil, each figure that has changed also shows its previous value.
 func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
-	d.chart, d.lead = nil, nil
+	d.chart = nil
+	d.lead = nil
 	if previous != nil {
 		d.keyFigures = addPreviousValues(d.keyFigures, set, previous)
 		d.verdict = leadWithOutcome(d.verdict, set, previous)
@@ -117,7 +118,8 @@ func SuggestedFix(set *result.Set) []result.Fix {
 	if first < 0 {
 		return nil
 	}
-	steps, useTerms := slices.Clone(fixes[first:lastStepIndex(fixes, first)+1]), set.About.UseScenarioTerms()
+	steps := slices.Clone(fixes[first : lastStepIndex(fixes, first)+1])
+	useTerms := set.About.UseScenarioTerms()
 	for i := range steps {
 		steps[i].Setting, steps[i].Improvement = useTerms(steps[i].Setting), useTerms(steps[i].Improvement)
 	}

@@ -73,7 +73,8 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 			unmet[at] += ", or that " + text
 			continue
 		}
-		reasons, unmet = append(reasons, why), append(unmet, text)
+		reasons = append(reasons, why)
+		unmet = append(unmet, text)
 	}
 	for i := range unmet {
 		unmet[i] = "There is no guarantee that " + unmet[i] + " (" + reasons[i].settings + ")." + reasons[i].scope
@@ -105,7 +106,8 @@ func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string
 		if g := &set.Guarantees[i]; g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksLeader) {
 			for _, subject := range g.Subjects {
 				producer, topic, _ := strings.Cut(subject, " → ")
-				producerPatterns, topicPatterns = append(producerPatterns, producer), append(topicPatterns, topic)
+				producerPatterns = append(producerPatterns, producer)
+				topicPatterns = append(topicPatterns, topic)
 			}
 		}
 	}

@@ -12,7 +12,8 @@ func WriteHangingIndent(out *bytes.Buffer, prefix, text string, width int) {
 	indent := len([]rune(prefix))
 	if width-indent < 20 {
 		out.WriteString(strings.TrimRight(prefix, " ") + "\n")
-		prefix, indent = "    ", 4
+		prefix = "    "
+		indent = 4
 	}
 	out.WriteString(prefix)
 	column := indent

@@ -175,9 +175,11 @@ func (s section) writeHTML(h *htmlWriter) {
 	if body.Len() == 0 {
 		return
 	}
-	tag, heading := "section", "<h%d>%s</h%d>\n"
+	tag := "section"
+	heading := "<h%d>%s</h%d>\n"
 	if s.isCollapsed {
-		tag, heading = "details", "<summary><h%d>%s</h%d></summary>\n"
+		tag = "details"
+		heading = "<summary><h%d>%s</h%d></summary>\n"
 	}
 	if s.id == "" {
 		h.writef("<%s>\n", tag)
@@ -296,7 +298,9 @@ func (t *table) writeHTML(h *htmlWriter) {
 	if len(t.rows) == 0 {
 		return
 	}
-	classes, total, layout := make([]string, len(t.headers)), t.rowNameColumnWidth(), "narrow"
+	classes := make([]string, len(t.headers))
+	total := t.rowNameColumnWidth()
+	layout := "narrow"
 	for i := range t.headers {
 		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return displayWidth(r.cells[i]) > maxNumberWidth }) {
 			classes[i] = ` class="text"`
@@ -328,7 +332,8 @@ func (t *table) writeHTML(h *htmlWriter) {
 // writeHTML lays out the charts side by side where there is room: in rows, or in columns if their
 // heights are uneven.
 func (g chartGrid) writeHTML(h *htmlWriter) {
-	figures, class := g.build(), "figures"
+	figures := g.build()
+	class := "figures"
 	if len(figures) == 0 {
 		return
 	}

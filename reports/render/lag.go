@@ -30,7 +30,8 @@ func summarizeLag(set *result.Set) []summaryLine {
 func describeStrandedGroups(about *result.About) string {
 	var clauses []string
 	for rest := slices.Clone(about.StrandedGroups); len(rest) > 0; {
-		first, names := rest[0], []string{}
+		first := rest[0]
+		names := []string{}
 		rest = slices.DeleteFunc(rest, func(g scenario.StrandedGroup) bool {
 			if g.Cluster == first.Cluster {
 				names = append(names, g.Name)

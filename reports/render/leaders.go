@@ -42,7 +42,8 @@ func offlineTopics(set *result.Set) (topics []string, longestSeconds float64) {
 		seconds := min(longestFailover(set, topic),
 			set.MaxOrZero(topicMetricName(metricname.LeaderlessTime, topic)))
 		if seconds >= minOfflineSeconds {
-			topics, longestSeconds = append(topics, topic), max(longestSeconds, seconds)
+			topics = append(topics, topic)
+			longestSeconds = max(longestSeconds, seconds)
 		}
 	}
 	return topics, longestSeconds
@@ -62,7 +63,8 @@ func offlineFindings(set *result.Set) []finding {
 	for _, topic := range topics {
 		longest = max(longest, min(seconds, longestFailover(set, topic)))
 	}
-	names, value := format.Names("topic", topics), format.ApproximateQuantity(longest, "s")
+	names := format.Names("topic", topics)
+	value := format.ApproximateQuantity(longest, "s")
 	return []finding{{
 		clause:  "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
 		metrics: []string{metricname.LeaderlessTime, metricname.LeaderFailover},

@@ -50,7 +50,8 @@ func (m *markdownWriter) writeKeyFigures(figures []keyFigure) {
 	if len(figures) == 0 {
 		return
 	}
-	labels, values := "|", "|"
+	labels := "|"
+	values := "|"
 	for _, f := range figures {
 		labels += " " + escapeMarkdown(f.label) + " |"
 		values += " " + markdownBold(f.value) + prefixIfAny("<br>", escapeMarkdown(f.note)) + " |"
@@ -235,7 +236,8 @@ func markdownCodeSpan(text string) string {
 
 // longestBacktickRun returns the length of the longest run of backticks in text.
 func longestBacktickRun(text string) int {
-	longest, n := 0, 0
+	longest := 0
+	n := 0
 	for _, r := range text {
 		if r != '`' {
 			n = 0

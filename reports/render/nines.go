@@ -10,12 +10,15 @@ import (
 
 // ninesSection shows the yearly result that `run --nines` has added to a result. It repeats no warning of that result.
 func ninesSection(set *result.Set) section {
-	s, yearly := section{id: "nines", title: "Durability over a year"}, set.Yearly
+	s := section{id: "nines", title: "Durability over a year"}
+	yearly := set.Yearly
 	if yearly == nil {
 		return s
 	}
-	v, tables := resultVerdict(yearly, collectFindings(yearly)), yearlyModelSection(yearly)
-	tables.visibility, tables.isCollapsed = inFullOutputAndPages, true
+	v := resultVerdict(yearly, collectFindings(yearly))
+	tables := yearlyModelSection(yearly)
+	tables.visibility = inFullOutputAndPages
+	tables.isCollapsed = true
 	warnings := slices.DeleteFunc(slices.Clone(yearly.Warnings), func(w diag.Warning) bool {
 		isAboutMainResult := w.Kind == diag.ScheduledFaultsIgnored || w.Kind == diag.RecoveryNotReported || w.Kind == diag.WindowsNotReported
 		return isAboutMainResult || slices.Contains(diag.Texts(set.Warnings), w.Text)

@@ -30,7 +30,8 @@ func (e *openMetricsEncoder) addLagByTopic() {
 		topicLabels, _, _ := strings.Cut(strings.TrimSuffix(labels, "}"), ",partition=")
 		if topicLabels != topic {
 			flush()
-			topic, sum = topicLabels, make([]float64, len(s.Mean))
+			topic = topicLabels
+			sum = make([]float64, len(s.Mean))
 		}
 		for at, v := range s.Mean {
 			sum[at] += v

@@ -28,7 +28,9 @@ func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetri
 	}
 	x := prometheusMetric{familyName: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
 	if found {
-		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), format.Sentence(entry.Description)
+		x.metricType = openMetricsType(entry)
+		x.unit = prometheusUnit(entry.Unit)
+		x.help = format.Sentence(entry.Description)
 	}
 	if isTimeSeries && x.metricType == "summary" { // Export the time series of a distribution as a gauge, because it has one value per timestamp.
 		x.metricType = "gauge"

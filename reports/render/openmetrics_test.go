@@ -32,7 +32,10 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	if !ended || strings.Contains(body, "# EOF") {
 		t.Fatal("the text does not end with its only # EOF")
 	}
-	family, unit, help, last := "", false, false, ""
+	family := ""
+	unit := false
+	help := false
+	last := ""
 	names := regexp.MustCompile(`^[a-zA-Z_:][a-zA-Z0-9_:]*$`)
 	for i, line := range strings.Split(strings.TrimSuffix(body, "\n"), "\n") {
 		fail := func(format string, args ...any) {
@@ -52,7 +55,10 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 				if !slices.Contains([]string{"gauge", "counter", "summary", "info"}, parts[2]) {
 					fail("no such type")
 				}
-				family, unit, help, last = parts[1], false, false, ""
+				family = parts[1]
+				unit = false
+				help = false
+				last = ""
 				r.typeByFamily[family] = parts[2]
 			case "UNIT":
 				if parts[1] != family || unit || last != "" || !strings.HasSuffix(family, "_"+parts[2]) {
@@ -89,7 +95,8 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 		case math.IsNaN(value):
 			fail("not a number")
 		}
-		r.samplesBySeries[series], last = append(before, [2]float64{at, value}), series
+		r.samplesBySeries[series] = append(before, [2]float64{at, value})
+		last = series
 	}
 	// These are the sample name suffixes that OpenMetrics 1.0.0 reserves for each type of metric
 	// family. A gauge has none.

@@ -125,7 +125,8 @@ func operatorLogSection(set *result.Set) section {
 		}
 		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), state + " → " + e.Step})
 		if i+1 == len(set.Operator) || set.Operator[i+1].Goal != e.Goal {
-			s.blocks, steps = append(s.blocks, paragraph{"Goal: ", styleBold, e.Goal}, steps), nil
+			s.blocks = append(s.blocks, paragraph{"Goal: ", styleBold, e.Goal}, steps)
+			steps = nil
 		}
 	}
 	return s

@@ -53,7 +53,8 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
 		lines = append(lines, summarizeFaultsLeftOut(set, other.AsCause())...)
 		if !isWaitShown && isExplainedByFirstWait(set, other.Subject, other.Wait) {
-			lines, isWaitShown = append(lines, summarizeFirstWait(set)...), true
+			lines = append(lines, summarizeFirstWait(set)...)
+			isWaitShown = true
 		}
 		lines = append(lines, fixes...)
 	}
@@ -94,7 +95,8 @@ func indexOfLeadingLoss(set *result.Set) int {
 // describeProblemAndCause names the problem that a metric shows, and then its cause. It returns only the
 // cause if that already names the problem, or if there is no description of the problem.
 func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
-	metric, cause := c.Metric, c.Why
+	metric := c.Metric
+	cause := c.Why
 	problem := map[string]string{
 		metricname.ProduceStall:              "writes stall",
 		metricname.RecordsDuplicatedProduced: "some records are written twice",

@@ -51,7 +51,9 @@ func (b *pathBox) height() int { return len(b.lines)*boxLineHeight + 2*boxPaddin
 
 // newPathDiagram puts each step in the first row that is below its sources and the earlier boxes of its lane.
 func newPathDiagram(path *result.Path) *pathDiagram {
-	d, nextRowByLane, rows := &pathDiagram{path: path}, map[int]int{}, 0
+	d := &pathDiagram{path: path}
+	nextRowByLane := map[int]int{}
+	rows := 0
 	for i := range path.Steps {
 		s := &path.Steps[i]
 		if !slices.Contains(d.lanes, s.Cluster) {
@@ -64,7 +66,9 @@ func newPathDiagram(path *result.Path) *pathDiagram {
 				b.row = max(b.row, d.boxes[source].row+1)
 			}
 		}
-		d.boxes, nextRowByLane[b.lane], rows = append(d.boxes, b), b.row+1, max(rows, b.row+1)
+		d.boxes = append(d.boxes, b)
+		nextRowByLane[b.lane] = b.row + 1
+		rows = max(rows, b.row+1)
 	}
 	top := lanePadding
 	if d.lanes[0] != "" {
@@ -73,7 +77,8 @@ func newPathDiagram(path *result.Path) *pathDiagram {
 	for row := range rows {
 		for i := range d.boxes {
 			if b := &d.boxes[i]; b.row == row {
-				b.top, d.height = top, max(d.height, top+b.height())
+				b.top = top
+				d.height = max(d.height, top+b.height())
 			}
 		}
 		top = d.height + boxRowGap
@@ -138,7 +143,10 @@ func (d *pathDiagram) writeHTML(h *htmlWriter) {
 func shortArrow(from, to *pathBox) string {
 	shift := (to.lane - from.lane) * boxWidth / 4 // Keep arrows between lanes apart from those within a lane.
 	shift = min(max(shift, -boxWidth/4), boxWidth/4)
-	x1, x2, y1, y2 := from.centre()+shift, to.centre()-shift, to.top-boxRowGap, to.top-arrowheadLength
+	x1 := from.centre() + shift
+	x2 := to.centre() - shift
+	y1 := to.top - boxRowGap
+	y2 := to.top - arrowheadLength
 	return fmt.Sprintf("<path class=\"arrow\" d=\"M%d %dV%dC%d %d %d %d %d %d\"/><path d=\"M%d %dl%d %dh%dz\"/>\n",
 		x1, from.top+from.height(), y1, x1, y2, x2, y1, x2, y2, x2, to.top, -arrowheadWidth, -arrowheadLength, 2*arrowheadWidth)
 }
@@ -146,11 +154,14 @@ func shortArrow(from, to *pathBox) string {
 // longArrow returns the SVG of an arrow between the sides of two boxes. It passes the boxes in between at the edge
 // of the target's lane.
 func longArrow(from, to *pathBox, track int) string {
-	x1, x2, outward := from.left(), to.left(), -1
+	x1 := from.left()
+	x2 := to.left()
+	outward := -1
 	if from.lane < to.lane {
 		x1 += boxWidth
 	} else if from.lane > to.lane {
-		x2, outward = x2+boxWidth, 1
+		x2 += boxWidth
+		outward = 1
 	}
 	y2 := to.top + to.height()/2 - arrowheadWidth // Arrows enter above the middle of a side, and leave below it.
 	return fmt.Sprintf("<path class=\"arrow\" d=\"M%d %dH%dV%dH%d\"/><path d=\"M%d %dl%d %dv%dz\"/>\n",

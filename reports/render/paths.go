@@ -89,16 +89,19 @@ func severityOf(p *result.Path) []float64 {
 
 // mergeSimilarTopics replaces each long series of topics that differ only in their names and counts with one step.
 func mergeSimilarTopics(p result.Path) result.Path {
-	steps, newIndexes := p.Steps, make([]int, len(p.Steps))
+	steps := p.Steps
+	newIndexes := make([]int, len(p.Steps))
 	p.Steps = nil
 	for from := 0; from < len(steps); {
-		merged, to := steps[from], from+1
+		merged := steps[from]
+		to := from + 1
 		for ; to < len(steps) && areSimilarTopics(&merged, &steps[to]); to++ {
 			merged.Lost += steps[to].Lost
 		}
 		merged.Name = prefixOfCluster(merged.Cluster) + format.Count(to-from, "topic")
 		if to-from <= maxSimilarTopics {
-			merged, to = steps[from], from+1
+			merged = steps[from]
+			to = from + 1
 		}
 		for ; from < to; from++ {
 			newIndexes[from] = len(p.Steps)

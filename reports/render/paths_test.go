@@ -23,9 +23,13 @@ func resultWithPath(t *testing.T) *result.Set {
 		step("mm2", scenario.GroupStep, "east", 1), step("west:payments", scenario.TopicStep, "west", 0, 2),
 		step("failover of <b>ledger", scenario.FailoverStep, "east", 1, 3), step("<b>ledger", scenario.GroupStep, "east", 4),
 	}
-	steps[1].Lost, steps[1].CanLose = 1234, true
-	steps[2].Duplicated, steps[2].CanDuplicate = result.UnknownFigure(), true
-	steps[4].Duplicated, steps[4].CanDuplicate, steps[4].Standby = 2.5e6, true, "west"
+	steps[1].Lost = 1234
+	steps[1].CanLose = true
+	steps[2].Duplicated = result.UnknownFigure()
+	steps[2].CanDuplicate = true
+	steps[4].Duplicated = 2.5e6
+	steps[4].CanDuplicate = true
+	steps[4].Standby = "west"
 	steps[5].Deduplicated = 2.5e6
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder(), resulttest.NewRunBuilder())
 	set.Paths = []result.Path{{From: "relay", To: "<b>ledger", Lost: 1234, CanLose: true, Steps: steps}}
@@ -54,7 +58,8 @@ func TestPathInEachFormat(t *testing.T) {
 	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{Width: 40, ShowAllTables: true}))
 	golden.File(t, "testdata/path.md", markdown.String())
 	html := page.String()
-	boxes, arrows := strings.Count(html, `<g class="step `), strings.Count(html, `class="arrow"`)
+	boxes := strings.Count(html, `<g class="step `)
+	arrows := strings.Count(html, `class="arrow"`)
 	if boxes != 6 || arrows != 7 {
 		t.Errorf("the diagram has %d boxes and %d arrows, want 6 and 7", boxes, arrows)
 	}
@@ -68,10 +73,13 @@ func TestSummaryShowsTheWorstPaths(t *testing.T) {
 	set := resultWithPath(t)
 	set.Paths = slices.Repeat(set.Paths, 5)
 	for i, counts := range [][2]result.Figure{{0, 0}, {result.UnknownFigure(), 9}, {1, 0}, {0, 1}, {2, 0}} {
-		set.Paths[i].From, set.Paths[i].Lost, set.Paths[i].Duplicated = fmt.Sprint("p", i), counts[0], counts[1]
+		set.Paths[i].From = fmt.Sprint("p", i)
+		set.Paths[i].Lost = counts[0]
+		set.Paths[i].Duplicated = counts[1]
 	}
 	for isFull, want := range map[bool][]string{false: {"p4", "p2", "p1"}, true: {"p4", "p2", "p1", "p3", "p0"}} {
-		text, got := sectionText(t, pathSection(set), TerminalOptions{ShowAllTables: isFull}), []string{}
+		text := sectionText(t, pathSection(set), TerminalOptions{ShowAllTables: isFull})
+		got := []string{}
 		for line := range strings.Lines(text) {
 			if producer, _, isTitle := strings.Cut(line, " → "); isTitle {
 				got = append(got, producer)
@@ -111,11 +119,16 @@ func TestPathThatCanLoseRecordsPrecedesSafeOnes(t *testing.T) {
 
 func TestYearlyResultShowsPathWithoutCounts(t *testing.T) {
 	t.Parallel()
-	set, unknown := resultWithPath(t), result.UnknownFigure()
+	set := resultWithPath(t)
+	unknown := result.UnknownFigure()
 	p := &set.Paths[0]
-	set.Years, p.Lost, p.Duplicated = &result.YearlyResult{Span: 1}, unknown, unknown
+	set.Years = &result.YearlyResult{Span: 1}
+	p.Lost = unknown
+	p.Duplicated = unknown
 	for i := range p.Steps {
-		p.Steps[i].Lost, p.Steps[i].Duplicated, p.Steps[i].Deduplicated = unknown, unknown, unknown
+		p.Steps[i].Lost = unknown
+		p.Steps[i].Duplicated = unknown
+		p.Steps[i].Deduplicated = unknown
 	}
 	golden.File(t, "testdata/path-years.txt", sectionText(t, pathSection(set), TerminalOptions{}))
 }

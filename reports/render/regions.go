@@ -28,18 +28,23 @@ func recoveryFindings(set *result.Set) []finding {
 	if m, found := set.Metric(metricname.RPOTime); !found || math.IsNaN(m.Mean) {
 		return nil
 	}
-	period, records := format.ApproximateQuantity(set.MaxOrZero(metricname.RPOTime),
-		"s"), format.ApproximateQuantity(set.MaxOrZero(metricname.RPORecords), "records")
-	metric, clients := metricname.RTOConsumers, "until consumers work again"
+	period := format.ApproximateQuantity(set.MaxOrZero(metricname.RPOTime),
+		"s")
+	records := format.ApproximateQuantity(set.MaxOrZero(metricname.RPORecords), "records")
+	metric := metricname.RTOConsumers
+	clients := "until consumers work again"
 	if formatRecoveryTime(set, metric) == "" {
-		metric, clients = metricname.RTOProducers, "until producers work again"
+		metric = metricname.RTOProducers
+		clients = "until producers work again"
 	}
 	rto := formatRecoveryTime(set, metric)
 	recovery := " and an RTO of " + rto
 	if m, found := set.Metric(metric); found && m.Unfinished.Runs > 0 {
 		recovery = ", but the clients do not recover before the run ends"
 		if groups := set.About.GroupsWithoutRTO(metric); len(groups) > 0 {
-			recovery, rto, clients = ", but there is no recovery for "+format.Names("group", groups), "no recovery", format.Names("group", groups)
+			recovery = ", but there is no recovery for " + format.Names("group", groups)
+			rto = "no recovery"
+			clients = format.Names("group", groups)
 		}
 	}
 	return []finding{{
@@ -155,12 +160,14 @@ func describeConsumerRecovery(set *result.Set) (phrases []string) {
 }
 
 func crossRegionFindings(set *result.Set) []finding {
-	lost, late := set.MeanOrZero(metricname.RegionsLost), set.MeanOrZero(metricname.RegionsLate)
+	lost := set.MeanOrZero(metricname.RegionsLost)
+	late := set.MeanOrZero(metricname.RegionsLate)
 	if lost < 1 && late < 1 {
 		return nil
 	}
-	lostText, delay := format.ApproximateQuantity(lost,
-		"records"), format.ApproximateQuantity(set.MaxOrZero(metricname.RegionsDelay), "s")
+	lostText := format.ApproximateQuantity(lost,
+		"records")
+	delay := format.ApproximateQuantity(set.MaxOrZero(metricname.RegionsDelay), "s")
 	lateText := "about " + format.ApproximateQuantity(late, "records") + " records reach the other region up to " + delay + " late"
 	f := finding{
 		clause: lateText, metrics: []string{metricname.RegionsLost, metricname.RegionsLate, metricname.RegionsDelay},
@@ -174,10 +181,14 @@ func crossRegionFindings(set *result.Set) []finding {
 		}
 		return []finding{f}
 	}
-	f.clause, f.style, f.isAboutLoss, f.chart = "about "+lostText+" records are lost on their way to the other region", styleError, true, plot.WritesLeadChart
+	f.clause = "about " + lostText + " records are lost on their way to the other region"
+	f.style = styleError
+	f.isAboutLoss = true
+	f.chart = plot.WritesLeadChart
 	f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleError})
 	if late >= 1 {
-		f.nextSentence, f.hasTwoMainFigures = format.Capitalize(lateText)+".", true
+		f.nextSentence = format.Capitalize(lateText) + "."
+		f.hasTwoMainFigures = true
 	}
 	return []finding{f}
 }
@@ -243,9 +254,11 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 		return nil
 	}
 	describe := func(name string, lost, late, delay float64) string {
-		loss, connective := " loses no records between regions", ", but delivers "
+		loss := " loses no records between regions"
+		connective := ", but delivers "
 		if lost >= 1 {
-			loss, connective = " loses "+format.ApproximateQuantity(lost, "records")+" records between regions", ", and delivers another "
+			loss = " loses " + format.ApproximateQuantity(lost, "records") + " records between regions"
+			connective = ", and delivers another "
 		}
 		if late < 1 {
 			return name + loss + ", and delivers none late."
@@ -262,7 +275,8 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 // describeLossesWithinRegions returns a sentence on the lost records that the row for regions.lost does
 // not count, or nil if there are none. It names their kind if one kind accounts for them.
 func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.Row) []string {
-	a, b := -float64(betweenRegions.EstimateA.Value), -float64(betweenRegions.EstimateB.Value)
+	a := -float64(betweenRegions.EstimateA.Value)
+	b := -float64(betweenRegions.EstimateB.Value)
 	kinds := recordLossKinds()
 	lostByKind := make([][2]float64, len(kinds))
 	for k := range kinds {

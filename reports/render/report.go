@@ -37,7 +37,8 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
-	findings, useTerms := collectFindings(set), set.About.UseScenarioTerms()
+	findings := collectFindings(set)
+	useTerms := set.About.UseScenarioTerms()
 	d := &document{
 		title: set.Scenario, description: set.About.Description, metadata: runMetadata(set), basis: describeBasis(set),
 		verdict: resultVerdict(set, findings), breakdowns: mainBreakdowns(set), keyFigures: withYearlyNines(set, resultKeyFigures(set, findings)),

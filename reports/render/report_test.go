@@ -170,9 +170,15 @@ func TestReportEscapesScenarioText(t *testing.T) {
 	t.Parallel()
 	set := detailedCrashResult(t)
 	evil := `<img src=x onerror=alert(1)>"'|` + "`" + `</pre>**` // name: markup in every field
-	set.Scenario, set.About.Description, set.About.Text, set.About.Overrides = evil, evil, evil+"\n```\n</pre><script>", []string{evil}
-	set.Warnings, set.Plane, set.Version = []diag.Warning{{Text: evil}}, evil, evil
-	set.Objectives[0].Expression, set.Objectives[0].Words = evil, evil
+	set.Scenario = evil
+	set.About.Description = evil
+	set.About.Text = evil + "\n```\n</pre><script>"
+	set.About.Overrides = []string{evil}
+	set.Warnings = []diag.Warning{{Text: evil}}
+	set.Plane = evil
+	set.Version = evil
+	set.Objectives[0].Expression = evil
+	set.Objectives[0].Words = evil
 	set.About.Faults[0].Words = evil
 	set.Series = append(set.Series, result.SeriesSummary{Name: "lag.time{group=" + evil + "}", Mean: make([]float64, 5), Min: make([]float64, 5), Max: make([]float64, 5)})
 	text := renderHTML(t, set)
@@ -192,7 +198,8 @@ func TestReportEscapesScenarioText(t *testing.T) {
 
 func TestReportsReturnWriteErrors(t *testing.T) {
 	t.Parallel()
-	set, v := healthyResult(t), exampleVerification(t)
+	set := healthyResult(t)
+	v := exampleVerification(t)
 	for name, write := range map[string]func(io.Writer) error{
 		"HTML":                     func(w io.Writer) error { return render.WriteHTML(w, set) },
 		"Markdown":                 func(w io.Writer) error { return render.WriteMarkdown(w, set) },

@@ -13,7 +13,8 @@ import (
 // rolloutFindings reports the wrong results that reached users, and the outcome of a rollout.
 func rolloutFindings(set *result.Set) []finding {
 	_, hasRollout := set.Metric(metricname.RolloutAlarms)
-	wrong, users := set.MeanOrZero(metricname.RequestsWrong), set.MeanOrZero(metricname.RolloutUsersAffected)
+	wrong := set.MeanOrZero(metricname.RequestsWrong)
+	users := set.MeanOrZero(metricname.RolloutUsersAffected)
 	if !hasRollout && wrong == 0 {
 		return nil
 	}
@@ -26,14 +27,17 @@ func rolloutFindings(set *result.Set) []finding {
 	}
 	switch {
 	case wrong > 0:
-		f.clause, f.chart = "users get "+formatMeanCount(wrong, "wrong result"), plot.WrongResultsLeadChart
+		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
+		f.chart = plot.WrongResultsLeadChart
 		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError}}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
 	case set.MeanOrZero(metricname.RolloutAlarms) > 0:
-		f.clause, f.style = "the rollout is rolled back before it affects any user", styleWarning
+		f.clause = "the rollout is rolled back before it affects any user"
+		f.style = styleWarning
 	default:
-		f.clause, f.style = "the new path serves up to "+format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio")+" of users without a wrong result or an alarm", styleSuccess
+		f.clause = "the new path serves up to " + format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio") + " of users without a wrong result or an alarm"
+		f.style = styleSuccess
 		if set.MeanOrZero(metricname.RequestsFailed)+set.MeanOrZero(metricname.RequestsDropped) > 0 {
 			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
 		}
@@ -108,9 +112,12 @@ func summarizeRollout(set *result.Set) []summaryLine {
 // describeStepImpact describes the mean impact of a step in the runs that reached it. The step's
 // metrics are 0 in the other runs.
 func describeStepImpact(set *result.Set, label string, reachedRuns int) string {
-	prefix, suffix, scale := ": ", perRunSuffix(set), float64(set.Replications)/float64(reachedRuns)
+	prefix := ": "
+	suffix := perRunSuffix(set)
+	scale := float64(set.Replications) / float64(reachedRuns)
 	if reachedRuns < set.Replications {
-		prefix, suffix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications), " per run that reached it"
+		prefix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications)
+		suffix = " per run that reached it"
 	}
 	users, wrong := scale*set.MeanOrZero(metricname.RolloutUsersAffected+label), scale*set.MeanOrZero(metricname.RequestsWrong+label)
 	switch {

@@ -18,7 +18,8 @@ func rolloutResult(t *testing.T) *result.Set {
 			WithValue("requests.wrong{step=1}", wrong).WithValue("rollout.users_affected{step=1}", wrong/2).WithSeries("requests.wrong", 0, wrong, 0)
 	}
 	h := resulttest.NewExampleHeader()
-	h.Grid, h.About.Duration = result.Grid{Step: time.Second, Count: 3}, 2*time.Second
+	h.Grid = result.Grid{Step: time.Second, Count: 3}
+	h.About.Duration = 2 * time.Second
 	return resulttest.NewResultSet(t, h, run(0.5, 800), run(math.NaN(), 0), run(math.NaN(), 0), run(math.NaN(), 0))
 }
 

@@ -83,7 +83,8 @@ func sarifResults(r *audit.Report) []sarifResult {
 		results = append(results, newSARIFResult(f))
 	}
 	for _, a := range distinctAccepted(r) {
-		result, kind := newSARIFResult(&a.Finding), "external"
+		result := newSARIFResult(&a.Finding)
+		kind := "external"
 		if a.IsComment {
 			kind = "inSource"
 		}
@@ -98,7 +99,8 @@ func newSARIFResult(f *audit.Finding) sarifResult {
 	result := sarifResult{RuleID: f.Rule, Level: level, Message: sarifText{escapeSARIFLinks(describeFinding(f))}}
 	if f.File != "" {
 		var at sarifLocation
-		at.Physical.Artifact.URI, at.Physical.Region.StartLine = fileURI(f.File), max(f.Line, 1)
+		at.Physical.Artifact.URI = fileURI(f.File)
+		at.Physical.Region.StartLine = max(f.Line, 1)
 		result.Locations = []sarifLocation{at}
 	}
 	return result

@@ -296,7 +296,8 @@ func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 // only totalSeconds is reported. If a partition can lose its leader more than once, the estimate
 // counts failovers.
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
-	failoverSeconds, elections := set.MeanOrZero(metricname.LeaderFailover), set.MeanOrZero(metricname.ElectionsClean)+set.MeanOrZero(metricname.ElectionsUnclean)
+	failoverSeconds := set.MeanOrZero(metricname.LeaderFailover)
+	elections := set.MeanOrZero(metricname.ElectionsClean) + set.MeanOrZero(metricname.ElectionsUnclean)
 	n := math.Round(totalSeconds / failoverSeconds)
 	if failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
 		if _, hasRollingRestart := set.Metric(metricname.RestartTime); n > 1 &&
@@ -379,7 +380,8 @@ func summarizeRootCause(set *result.Set) []summaryLine {
 // application services that were answered. It also counts the requests that were dropped, failed or
 // were still open.
 func summarizeServiceRequests(set *result.Set) []summaryLine {
-	total, answered := set.MeanOrZero(metricname.RequestsTotal), set.MeanOrZero(metricname.RequestsAnswered)
+	total := set.MeanOrZero(metricname.RequestsTotal)
+	answered := set.MeanOrZero(metricname.RequestsAnswered)
 	if total == 0 {
 		return nil
 	}

@@ -47,7 +47,8 @@ func sweepTable(t *vary.Table) *table {
 		if hasVerdicts {
 			verdict := t.Rows[i].Verdict
 			if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
-				verdict, r.style = "recommended", styleSuccess
+				verdict = "recommended"
+				r.style = styleSuccess
 			}
 			r.cells = append(r.cells, verdict)
 		}
@@ -162,7 +163,8 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
-			column.Title, label = "write downtime "+describeYearlyPeriod(set), format.ApproximateQuantity(value, "s")
+			column.Title = "write downtime " + describeYearlyPeriod(set)
+			label = format.ApproximateQuantity(value, "s")
 		}
 		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label, IsLowerBound: t.IsLowerBound(i, k)})
 	}
@@ -188,9 +190,11 @@ func sweepChart(t *vary.Table) *plot.Figure {
 		row := plot.BarRow{Name: t.OptionName(i)}
 		switch v := t.Rows[i].Verdict; {
 		case t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex:
-			row.Name, row.Emphasis = row.Name+" (recommended)", plot.EmphasisRecommended
+			row.Name += " (recommended)"
+			row.Emphasis = plot.EmphasisRecommended
 		case v == result.Fail.String():
-			row.Name, row.Emphasis = row.Name+" (fails)", plot.EmphasisRejected
+			row.Name += " (fails)"
+			row.Emphasis = plot.EmphasisRejected
 		case v != "" && v != result.Pass.String():
 			row.Name += " (" + v + ")"
 		}

@@ -41,12 +41,15 @@ const spacesBetweenColumns = 2
 
 func (t *table) writeTerminal(out *terminalWriter) {
 	clean := *t
-	clean.title, clean.headers, clean.rows = sanitizeLine(t.title), slices.Clone(t.headers), slices.Clone(t.rows)
+	clean.title = sanitizeLine(t.title)
+	clean.headers = slices.Clone(t.headers)
+	clean.rows = slices.Clone(t.rows)
 	for i := range clean.headers {
 		clean.headers[i].text = sanitizeLine(clean.headers[i].text)
 	}
 	for i, r := range t.rows {
-		clean.rows[i].name, clean.rows[i].cells = sanitizeLine(r.name), nil
+		clean.rows[i].name = sanitizeLine(r.name)
+		clean.rows[i].cells = nil
 		for _, cell := range r.cells {
 			clean.rows[i].cells = append(clean.rows[i].cells, sanitizeLine(cell))
 		}
@@ -64,7 +67,8 @@ func (out *terminalWriter) writeSplitTable(wideTable *table) {
 	for from := 0; from < len(wideTable.headers); {
 		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
 		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
-		to, width := from, min(wideTable.rowNameColumnWidth(), out.Width*9/20)
+		to := from
+		width := min(wideTable.rowNameColumnWidth(), out.Width*9/20)
 		for ; to < len(wideTable.headers); to++ {
 			width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]
 			if width > out.Width && to > from {

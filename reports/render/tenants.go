@@ -35,7 +35,8 @@ func tenantsTable(t *tenants.Table) *table {
 		out.headers = append(out.headers, columnHeader{layoutTitle(&t.ClusterLayouts[i]), 0})
 	}
 	add := func(name, unit string, valueOf func(*tenants.ClusterLayoutResult) float64) {
-		r, values := tableRow{name: name, indentWidth: 1}, make([]float64, len(t.ClusterLayouts))
+		r := tableRow{name: name, indentWidth: 1}
+		values := make([]float64, len(t.ClusterLayouts))
 		for i := range t.ClusterLayouts {
 			values[i] = valueOf(&t.ClusterLayouts[i])
 			if unit == "s" {

@@ -92,7 +92,8 @@ func elideMiddle(text string, width int) string {
 	if width < 1 {
 		return ""
 	}
-	head, tail := "", ""
+	head := ""
+	tail := ""
 	left, right := []rune(text), []rune(text)
 	for {
 		next := left[0]

@@ -8,7 +8,8 @@ import (
 
 // summarizeTieredStorage returns a line on the sizes and traffic of tiered topics, if there are any.
 func summarizeTieredStorage(set *result.Set) []summaryLine {
-	local, remote := set.MeanOrZero(metricname.TieredLocalSize), set.MeanOrZero(metricname.TieredRemoteSize)
+	local := set.MeanOrZero(metricname.TieredLocalSize)
+	remote := set.MeanOrZero(metricname.TieredRemoteSize)
 	if local+remote == 0 {
 		return nil
 	}

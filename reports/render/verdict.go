@@ -27,7 +27,8 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	}); stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
-		sentences, s = describeFailedObjectives(set, failed, findings), styleError
+		sentences = describeFailedObjectives(set, failed, findings)
+		s = styleError
 	} else if len(findings) > 0 && findings[0].isAboutWindows {
 		sentences, s = describeWindowVerdict(set, findings)
 	} else {
@@ -66,9 +67,11 @@ func addUnfailedObjectives(set *result.Set, sentences []string, s style) ([]stri
 // sentences on the objectives and on the other findings.
 func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, style) {
 	headline := "The cluster does not survive " + set.UnsurvivedFault() + ": " + findings[stall].clause + "."
-	sentences, s := []string{headline}, styleWarning
+	sentences := []string{headline}
+	s := styleWarning
 	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
-		sentences, s = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail.")), styleError
+		sentences = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail."))
+		s = styleError
 	} else if len(set.Objectives) > 0 {
 		sentence, _ := describeUnfailedObjectives(set)
 		sentences = append(sentences, sentence)
@@ -198,13 +201,15 @@ func formatObserved(o *result.ObjectiveResult) string {
 // objectives, and the style of the first sentence.
 func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	findings = slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.isMinor })
-	survived, caveat := set.SurvivedFault(), slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
+	survived := set.SurvivedFault()
+	caveat := slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
 	}
 	o := set.FindOmission(result.LostRecordMetricNames()...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
-		caveat, findings = len(findings), append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
+		caveat = len(findings)
+		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
 	}
 	switch {
 	case survived != "" && caveat >= 0:

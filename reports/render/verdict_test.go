@@ -61,7 +61,8 @@ func TestSurvivedFaultIsNamed(t *testing.T) {
 		"consumer crash: member 1 of g",
 	} {
 		set := zoneLossResult(map[string]float64{"produce.stall": 9})
-		set.About.Faults[0].Words, set.About.Faults[0].Kind = words, 0
+		set.About.Faults[0].Words = words
+		set.About.Faults[0].Kind = 0
 		set.About.RestoreFaultKinds()
 		messages.Check(t, words, set.SurvivedFault())
 	}
@@ -125,7 +126,8 @@ func TestVerdictOnOutageStatesSurvivalBeforeObjectives(t *testing.T) {
 func TestInconclusiveObjectivesFollowOutcomeOfShortOutage(t *testing.T) {
 	t.Parallel()
 	set := zoneLossResult(map[string]float64{"produce.stall": 30})
-	set.About.Faults[0].Until, set.Objectives = 95*time.Second, []result.ObjectiveResult{{Verdict: result.Inconclusive}}
+	set.About.Faults[0].Until = 95 * time.Second
+	set.Objectives = []result.ObjectiveResult{{Verdict: result.Inconclusive}}
 	golden.NewMessages(t).Check(t, "a stall of 30 s", verdictText(set))
 }
 
@@ -186,7 +188,8 @@ func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	set := zoneLossResult(map[string]float64{"lag.time": 2030, "lag.time{group=billing}": 2030})
-	set.About, set.Grid = result.About{Duration: 4 * time.Hour, Begins: "2026-12-01T06:00:00"}, result.Grid{Step: time.Hour, Count: 4}
+	set.About = result.About{Duration: 4 * time.Hour, Begins: "2026-12-01T06:00:00"}
+	set.Grid = result.Grid{Step: time.Hour, Count: 4}
 	set.Series = []result.SeriesSummary{timeSeriesOf("lag.time{group=billing}", 0, 500, 2030, 0)}
 	d := resultReport(set)
 	messages.Check(t, "headline", d.verdict.headline)
@@ -233,7 +236,8 @@ func TestOverrideOfRunCountIsCalledRuns(t *testing.T) {
 func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	measured, approximate := zoneLossResult(nil), zoneLossResult(nil)
+	measured := zoneLossResult(nil)
+	approximate := zoneLossResult(nil)
 	measured.Origin = result.Measured
 	approximate.Approximations = []result.Approximation{{Metrics: []string{"lag.time"}}}
 	for name, set := range map[string]*result.Set{"measured": measured, "approximate": approximate} {

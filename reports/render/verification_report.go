@@ -49,7 +49,8 @@ func verificationReport(v *verify.Verification) *document {
 	var caveats []string
 	hasModelCaveat := false
 	for i := range v.Scenarios {
-		s, id := &v.Scenarios[i], fmt.Sprintf("scenario-%d", i+1)
+		s := &v.Scenarios[i]
+		id := fmt.Sprintf("scenario-%d", i+1)
 		outcomes = append(outcomes, outcome{label: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), name: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: id})
 		scenarios = append(scenarios, section{id: id, title: s.Name + ": " + string(s.Verdict), isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass, blocks: verifiedScenarioBlocks(s)})
 		hasModelCaveat = hasModelCaveat || s.Facts().HasModelCaveat
@@ -134,7 +135,8 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 		items = append(items, item{v.Scenarios[i].Name, &v.Scenarios[i].Summary})
 	}
 	if len(items) == 1 {
-		items, chart.Title = nil, "Accuracy by metric"
+		items = nil
+		chart.Title = "Accuracy by metric"
 		for i := range v.Metrics {
 			items = append(items, item{v.Metrics[i].Name, &v.Metrics[i].Summary})
 		}
@@ -176,7 +178,8 @@ func accuracyGoalOutcomes(v *verify.Verification) section {
 			o.evidence = "observed " + format.RoundedQuantity(float64(g.Observed), "")
 		}
 		if g.Met {
-			o.label, o.style = "met", styleSuccess
+			o.label = "met"
+			o.style = styleSuccess
 		}
 		if v.OverallSummary.MeasuredValueCount > 0 {
 			goals = append(goals, o)

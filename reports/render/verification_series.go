@@ -55,7 +55,8 @@ func describeScenarioProblems(all []verify.ScenarioProblem) (lines []string) {
 	for i, o := range all {
 		names = append(names, o.Scenario)
 		if i+1 == len(all) || all[i+1].Reason != o.Reason {
-			lines, names = append(lines, strings.Join(names, ", ")+": "+o.Reason), nil
+			lines = append(lines, strings.Join(names, ", ")+": "+o.Reason)
+			names = nil
 		}
 	}
 	return lines
@@ -70,7 +71,8 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 	add := func(isMet bool, name, evidence string) {
 		o := outcome{label: "missed", style: styleWarning, name: name, evidence: evidence}
 		if isMet {
-			o.label, o.style = "met", styleSuccess
+			o.label = "met"
+			o.style = styleSuccess
 		}
 		goals = append(goals, o)
 	}
@@ -83,7 +85,8 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 		width = "observed " + format.RoundedQuantity(float64(s.Total.WidthRatio), "")
 	}
 	add(s.Total.WidthRatio <= verify.MaxSeriesWidthRatio, describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}), width)
-	count, inside := 0, 0
+	count := 0
+	inside := 0
 	for i := range s.Misses {
 		if m := &s.Misses[i]; m.IsUnderestimate {
 			count++

@@ -53,10 +53,14 @@ func exampleVerification(t *testing.T) *verify.Verification {
 	t.Helper()
 	var inputs []verify.ScenarioInput
 	for i, name := range []string{"leader-kill-acks-all", "leader-kill-acks-1"} {
-		predicted, measured := resulttest.NewExampleHeader(), resulttest.NewExampleHeader()
-		predicted.Scenario, measured.Scenario = name, name
-		measured.Origin, measured.Plane = result.Measured, "kafka"
-		seed, sessionTimeout := uint64(10*i), 9-3*float64(i)
+		predicted := resulttest.NewExampleHeader()
+		measured := resulttest.NewExampleHeader()
+		predicted.Scenario = name
+		measured.Scenario = name
+		measured.Origin = result.Measured
+		measured.Plane = "kafka"
+		seed := uint64(10 * i)
+		sessionTimeout := 9 - 3*float64(i)
 		in := verify.ScenarioInput{Measured: resulttest.NewResultSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
 		for d := range uint64(4) {
 			in.Predicted = append(in.Predicted, resulttest.NewResultSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
@@ -161,8 +165,11 @@ func TestVerificationReplacesControlCharacters(t *testing.T) {
 	t.Parallel()
 	v := exampleVerification(t)
 	s := &v.Scenarios[0]
-	s.Name, s.Explanation, s.Notes = "a\x1b[2Jb", []string{"bell\a"}, []string{"and\r return"}
-	s.DisturbedRepetitions[0].Reason, s.Warnings[0] = "\x1b[1A", "\x1b]0;x\a"
+	s.Name = "a\x1b[2Jb"
+	s.Explanation = []string{"bell\a"}
+	s.Notes = []string{"and\r return"}
+	s.DisturbedRepetitions[0].Reason = "\x1b[1A"
+	s.Warnings[0] = "\x1b]0;x\a"
 	v.Explanation = []string{"\x1b[0m"}
 	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)

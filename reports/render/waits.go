@@ -146,7 +146,8 @@ func waitCharts(set *result.Set) (charts []*plot.Figure) {
 		column := "Longest wait that ended in each " + format.RoundedSeconds(w.Timeline.Step) + "."
 		caption := joinNonEmpty([]string{format.Sentence(subject), column}, " ")
 		noun, _ := nameWaitMetric(w)
-		name, title := fmt.Sprintf("time-waits-%d", i+1), capitalizeWords(noun)+" by reason"
+		name := fmt.Sprintf("time-waits-%d", i+1)
+		title := capitalizeWords(noun) + " by reason"
 		if f := plot.WaitChart(&set.About, w.Timeline, name, title, caption); f != nil {
 			charts = append(charts, f)
 		}

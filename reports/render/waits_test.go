@@ -61,7 +61,9 @@ func TestWaitsMatchGoldenFiles(t *testing.T) {
 	set := resultWithWaits(t)
 	checkGoldenFile(t, "waits-80.txt", renderTerminal(t, set, render.TerminalOptions{}))
 	full := render.TerminalOptions{ShowAllTables: true}
-	with, markdown, page := renderTerminal(t, set, full), renderMarkdown(t, set), renderHTML(t, set)
+	with := renderTerminal(t, set, full)
+	markdown := renderMarkdown(t, set)
+	page := renderHTML(t, set)
 	set.Waits = nil
 	checkGoldenFile(t, "waits-full-80.txt", addedLines(renderTerminal(t, set, full), with))
 	checkGoldenFile(t, "waits.md", addedLines(renderMarkdown(t, set), markdown))
@@ -75,7 +77,9 @@ func TestWaitsMatchGoldenFiles(t *testing.T) {
 func TestWaitOfOtherProblemFollowsItsCause(t *testing.T) {
 	t.Parallel()
 	set := resultWithWaits(t)
-	set.Cause.Subject, set.Cause.Metric, set.Cause.Others = "records.lost.acked", "records.lost.acked", nil
+	set.Cause.Subject = "records.lost.acked"
+	set.Cause.Metric = "records.lost.acked"
+	set.Cause.Others = nil
 	if text := renderTerminal(t, set, render.TerminalOptions{}); strings.Contains(text, "\n  Time ") {
 		t.Errorf("the summary has a wait that no cause refers to:\n%s", text)
 	}
@@ -143,8 +147,11 @@ func TestNamesInWaitsStayText(t *testing.T) {
 	const markup = "<s id=\"x\">|\x1b"
 	set := resultWithWaits(t)
 	w := &set.Waits[0]
-	w.Metric, w.Group, w.Users[0].Name = "lag.time", markup, markup
-	w.Parts[0].Event, w.Timeline.Series[1].Reason = markup, markup
+	w.Metric = "lag.time"
+	w.Group = markup
+	w.Users[0].Name = markup
+	w.Parts[0].Event = markup
+	w.Timeline.Series[1].Reason = markup
 	for name, text := range map[string]string{"HTML": renderHTML(t, set), "Markdown": renderMarkdown(t, set)} {
 		if strings.Contains(text, "<s ") || !strings.Contains(text, "producer &lt;s id=") {
 			t.Errorf("%s does not show the names as text", name)

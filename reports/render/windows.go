@@ -32,7 +32,9 @@ func windowFindings(set *result.Set) []finding {
 	if !hasWindowResults(set) {
 		return nil
 	}
-	total, wrong, missing := set.MeanOrZero(metricname.WindowsTotal), set.MeanOrZero(metricname.WindowsWrong), set.MeanOrZero(metricname.WindowsMissing)
+	total := set.MeanOrZero(metricname.WindowsTotal)
+	wrong := set.MeanOrZero(metricname.WindowsWrong)
+	missing := set.MeanOrZero(metricname.WindowsMissing)
 	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
 	note := "of " + format.ApproximateQuantity(total, "records") + perRunSuffix(set)
 	if wrong+missing == 0 && set.FindOmission(metricname.WindowsWrong) != nil {
@@ -42,10 +44,13 @@ func windowFindings(set *result.Set) []finding {
 		f.figures = []keyFigure{{"Wrong results", "0", note, styleSuccess}}
 		return []finding{f}
 	}
-	f.style, f.isAboutLoss, f.metrics, f.chart = styleError, true, []string{
+	f.style = styleError
+	f.isAboutLoss = true
+	f.metrics = []string{
 		metricname.WindowsWrong,
 		metricname.WindowsMissing,
-	}, plot.WritesLeadChart
+	}
+	f.chart = plot.WritesLeadChart
 	if set.MaxOrZero(metricname.ProduceStall) < minNoticeableSeconds {
 		f.chart = lagChart(mostLaggingGroupLabel(set))
 	}
@@ -120,7 +125,8 @@ func summarizeWindowCosts(set *result.Set) []summaryLine {
 // describeWindowVerdict returns the verdict on a result with windows in which no objective fails. It
 // starts with the window results, because they are what such a scenario asks about.
 func describeWindowVerdict(set *result.Set, findings []finding) ([]string, style) {
-	first, s := &findings[0], findings[0].style
+	first := &findings[0]
+	s := findings[0].style
 	sentences := sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings)
 	if len(set.Objectives) > 0 {
 		sentence, objectivesStyle := describeUnfailedObjectives(set)

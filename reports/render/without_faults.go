@@ -48,7 +48,8 @@ func withUnknownFiguresUntested(c *result.Cause) *result.Cause {
 	if c.Without == nil {
 		return c
 	}
-	known, w := *c, *c.Without
+	known := *c
+	w := *c.Without
 	w.Faults = slices.DeleteFunc(slices.Clone(w.Faults), func(f result.LeftOutFault) bool { return !f.Without.Known() && !f.StrandsSubject })
 	w.Untested += len(c.Without.Faults) - len(w.Faults)
 	known.Without = &w
@@ -112,7 +113,8 @@ func describeFaultsLeftOut(c *result.Cause) string {
 // splitOffUselessFaults separates the tested faults that do not matter, and without which the figure is no better. There
 // are none unless another fault is known to matter.
 func splitOffUselessFaults(c *result.Cause) (others, useless []result.LeftOutFault) {
-	metric, withAll := cmp.Or(c.Subject, c.Metric), c.Without.WithAll
+	metric := cmp.Or(c.Subject, c.Metric)
+	withAll := c.Without.WithAll
 	name, _ := result.SplitMetricName(metric)
 	definition, _ := scenario.MetricByName(name)
 	for _, f := range c.Without.Faults {
@@ -152,10 +154,13 @@ func describeUnnamedFaults(c *result.Cause, tested, useless []result.LeftOutFaul
 // the figure and its value with all faults.
 func describeFigureWithout(c *result.Cause, figure result.Figure, isFirst bool) string {
 	metric := cmp.Or(c.Subject, c.Metric)
-	value, original := result.FormatFigure(metric, figure), result.FormatFigure(metric, c.Without.WithAll)
-	subject, verb := result.DescribeFigure(metric, c.Without.Statistic), "be "
+	value := result.FormatFigure(metric, figure)
+	original := result.FormatFigure(metric, c.Without.WithAll)
+	subject := result.DescribeFigure(metric, c.Without.Statistic)
+	verb := "be "
 	if name, _ := result.SplitMetricName(metric); name == metricname.LagTime && c.Without.Statistic == "max" {
-		subject, verb = "lag", "peak at "
+		subject = "lag"
+		verb = "peak at "
 	}
 	if !isFirst {
 		subject = "it"

@@ -74,7 +74,8 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 		}
 	}
 	fixed, untested := lag("a", 2), lag("b", 3)
-	fixed.Faults, fixed.Without = []int{}, &result.FiguresWithoutFaults{Statistic: "max", WithAll: 44, WithoutAny: 42}
+	fixed.Faults = []int{}
+	fixed.Without = &result.FiguresWithoutFaults{Statistic: "max", WithAll: 44, WithoutAny: 42}
 	fixed.Cures = []result.Fix{{Setting: "add a consumer", Improvement: "less lag", TradeOff: "a pod", Overrides: []string{"x=2"}, StepNumber: 1}}
 	untested.NoFix = &result.NoFix{Untried: 3}
 	set := &result.Set{

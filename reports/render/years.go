@@ -74,7 +74,9 @@ func yearlyLossFinding(set *result.Set) finding {
 	if hasAcksZeroProducers && !hasAckedProducers {
 		return finding{clause: "durability is unknown, because " + acksZeroNote, style: styleWarning}
 	}
-	period, mean, probability := describeYearlyPeriod(set), set.MeanOrZero(metricname.RecordsLostAcked), set.MeanOrZero(metricname.LossProbability)
+	period := describeYearlyPeriod(set)
+	mean := set.MeanOrZero(metricname.RecordsLostAcked)
+	probability := set.MeanOrZero(metricname.LossProbability)
 	f := finding{
 		clause: "no simulated incident loses an acknowledged record", style: styleSuccess, chart: lossByCauseChart,
 		metrics: []string{
@@ -85,12 +87,15 @@ func yearlyLossFinding(set *result.Set) finding {
 	}
 	switch {
 	case probability >= 0.5:
-		f.clause, f.style = recordLossKinds()[0].clause("about ", mean)+" "+period, styleError
+		f.clause = recordLossKinds()[0].clause("about ", mean) + " " + period
+		f.style = styleError
 	case probability > 0:
-		f.clause, f.style = "the chance of losing acknowledged records is "+format.Probability(probability)+" "+period, styleWarning
+		f.clause = "the chance of losing acknowledged records is " + format.Probability(probability) + " " + period
+		f.style = styleWarning
 		f.figures = append(f.figures, keyFigure{label: "Chance of any loss", value: format.Probability(probability), note: period})
 	case hasAcksZeroProducers:
-		f.clause, f.style = f.clause+", but "+acksZeroNote, styleWarning
+		f.clause = f.clause + ", but " + acksZeroNote
+		f.style = styleWarning
 	}
 	if nines, isKnown := ninesKeyFigure(set); isKnown {
 		if m, _ := set.Metric(metricname.DurabilityAckedNines); !m.Bound {
@@ -205,7 +210,8 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		return text
 	}
 	if p.Mean < 0.5 {
-		period, usual := describeYearlyPeriod(set), "years"
+		period := describeYearlyPeriod(set)
+		usual := "years"
 		if set.Years.Span < 0.99 {
 			usual = "runs"
 		}

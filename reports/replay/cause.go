@@ -116,7 +116,8 @@ func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Exp
 	var others []*result.OtherCause
 	for i, e := range causes[1:] {
 		if e.Subject.Objective >= 0 {
-			subjects, others = append(subjects, &e.Subject), append(others, &cause.Others[i])
+			subjects = append(subjects, &e.Subject)
+			others = append(others, &cause.Others[i])
 		}
 	}
 	if len(others) > 0 {
@@ -126,18 +127,23 @@ func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Exp
 	if err != nil {
 		return err
 	}
-	cause.Faults, cause.Without = finding.Faults, finding.Without
+	cause.Faults = finding.Faults
+	cause.Without = finding.Without
 	if cause.Without != nil {
 		cause.Without.Scheduled = scheduledIndexes(r.Spec, cause.Faults)
 	}
 	ctx = progress.BeginSearch(ctx, "searching for a fix")
 	outcome, err := fixes.Search(ctx, rerunner, r.Spec, r.Results, first, subjects...)
-	cause.Cures, cause.NoFix = r.explainRemainingLosses(outcome.Cures), outcome.NoFix
+	cause.Cures = r.explainRemainingLosses(outcome.Cures)
+	cause.NoFix = outcome.NoFix
 	for i := 0; i < len(others) && err == nil; i++ {
 		o := others[i]
-		o.Cures, o.NoFix = r.explainRemainingLosses(outcome.Others[i].Cures), outcome.Others[i].NoFix
+		o.Cures = r.explainRemainingLosses(outcome.Others[i].Cures)
+		o.NoFix = outcome.Others[i].NoFix
 		finding, err = leaveout.FindForOther(ctx, rerunner, r.Spec, r.Results, subjects[i], first.Run)
-		o.Run, o.Faults, o.Without = finding.Run, finding.Faults, finding.Without
+		o.Run = finding.Run
+		o.Faults = finding.Faults
+		o.Without = finding.Without
 	}
 	return err
 }
@@ -145,7 +151,8 @@ func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Exp
 // scheduledIndexes converts the numbers of faults in file order to their indexes among the scheduled faults. It leaves
 // out random faults.
 func scheduledIndexes(spec *scenario.Spec, numbers []int) (indexes []int) {
-	entries, scheduled := rerun.FaultEntries(spec), 0
+	entries := rerun.FaultEntries(spec)
+	scheduled := 0
 	for i := range spec.Faults {
 		if spec.Faults[i].Process != nil {
 			continue

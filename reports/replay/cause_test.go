@@ -120,10 +120,12 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B, config: {linger.ms: 500}}]
 faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 `, "batch")
-	want, builder := r.Results.Cause, result.NewBuilder(r.Results.Header)
+	want := r.Results.Cause
+	builder := result.NewBuilder(r.Results.Header)
 	for n := range r.Results.Replications {
 		_, run, err := models.RecordEventLog(t.Context(), r.Spec, models.Options{Plane: "batch"}, n)
-		run.Waits, run.Ways = nil, nil
+		run.Waits = nil
+		run.Ways = nil
 		if err != nil || builder.Add(run) != nil {
 			t.Fatalf("run %d cannot be added: %v", n+1, err)
 		}

@@ -21,7 +21,8 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 	if r.Results.Plane == modelname.Yearly {
 		return r.explainYearlyResult(ctx, q, width)
 	}
-	set, skippedRuns := r.Results, 0
+	set := r.Results
+	skippedRuns := 0
 	if q.RunNumber > 0 { // A result keeps the waits and ways only of its worst runs.
 		var err error
 		if set, err = r.resultOfRun(ctx, q.RunNumber-1); err != nil {
@@ -32,7 +33,8 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 	subjects, missing := q.selectSubjects(r.Spec, set)
 	var text bytes.Buffer
 	for _, subject := range subjects {
-		e, run := explain.Explain(r.Spec, set, subject), skippedRuns+subject.Run
+		e := explain.Explain(r.Spec, set, subject)
+		run := skippedRuns + subject.Run
 		if err := r.addTimeline(ctx, e, run-1); err != nil {
 			return nil, err
 		}

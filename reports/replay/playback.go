@@ -42,7 +42,8 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	if err != nil || n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n] {
 		return err
 	}
-	title, note := fmt.Sprintf("Run %d of %d", n+1, set.Replications), ""
+	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
+	note := ""
 	if set.Plane == modelname.Flow {
 		note = "The flow model works with rates, so buffers and the times of losses are estimates, and lag omits records in transit."
 	}

@@ -24,7 +24,8 @@ func parseScenario(t *testing.T, text string) *scenario.Spec {
 	if spec == nil {
 		t.Fatal(problems)
 	}
-	spec.Replications, spec.Precision = 1, nil
+	spec.Replications = 1
+	spec.Precision = nil
 	return spec
 }
 
@@ -79,7 +80,8 @@ func TestReplayShowsFailoverInBothModels(t *testing.T) {
 			text := smallScenario("acks: all", `{at: 10 s, kind: broker_crash, target: leader of t-0, duration: 15 s},
   {at: 50 s, kind: consumer_pause, target: member 1 of g, duration: 8 s}`)
 			r := recordPlayback(t, parseScenario(t, text), model).Replay
-			s, p := &r.Main, &r.Main.Partitions[0]
+			s := &r.Main
+			p := &r.Main.Partitions[0]
 			checkEvent(t, s, "went down", 10_000, 10_000)
 			// The session of 9 s began at the last heartbeat, up to 2 s earlier, and is checked every 1.125 s.
 			checkEvent(t, s, "moved the leadership of t-0", 17_000, 20_200)

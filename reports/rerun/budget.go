@@ -71,7 +71,8 @@ func (b *budget) allocate(spec *scenario.Spec, set *result.Set, full *work.Accou
 	if quick != nil || set.Replications > 1 { // Start has repeated the run.
 		b.limit -= b.runCost
 	}
-	b.changedCost, b.changedRuns = b.runCost+incidents, 1
+	b.changedCost = b.runCost + incidents
+	b.changedRuns = 1
 	original := b.meter.Add(full) + work.Units(set.Replications-1)*(full.Own()+incidents)
 	original -= max(0, b.baselineCost-maxAllowance) // A search never samples such a baseline again by choice.
 	b.regular = max(1, min(b.limit, original+min(max(original/2, minAllowance), maxAllowance)))
@@ -86,7 +87,8 @@ func (b *budget) allocate(spec *scenario.Spec, set *result.Set, full *work.Accou
 // limitTotalWork lowers the limit for a large scenario whose own runs took the given work. One run always remains, for
 // the test without faults.
 func (b *budget) limitTotalWork(set *result.Set, original work.Units) {
-	total, measuring := maxWorkOfLargePass, maxWork-b.limit
+	total := maxWorkOfLargePass
+	measuring := maxWork - b.limit
 	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() }) {
 		total = maxWorkOfLargeFailure
 	}
@@ -102,7 +104,8 @@ func (b *budget) chargeRun(job *Job, set *result.Set) {
 	}
 	b.spent += cost
 	if job.Changed != nil {
-		b.changedCost, b.changedRuns = b.changedCost+cost, b.changedRuns+1
+		b.changedCost += cost
+		b.changedRuns++
 	}
 }
 

@@ -129,7 +129,9 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 	isDistribution := definition.Kind == scenario.DistributionMetric
 	switch o.Aggregate {
 	case scenario.AggregateProbability: // The inner condition describes a bad run.
-		op, value, l.AppliesToEachRun = scenario.OpGreaterEqual, o.InnerValue, true
+		op = scenario.OpGreaterEqual
+		value = o.InnerValue
+		l.AppliesToEachRun = true
 		if o.InnerOp == scenario.OpGreater || o.InnerOp == scenario.OpGreaterEqual {
 			op = scenario.OpLessEqual
 		}

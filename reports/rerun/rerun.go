@@ -112,7 +112,8 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 		}
 		full = sets[0].Work
 		if isFlow {
-			quick, r.quickRuns = sets[1], map[int]*result.Set{run: sets[1]}
+			quick = sets[1]
+			r.quickRuns = map[int]*result.Set{run: sets[1]}
 		}
 	}
 	r.allocate(r.spec, r.set, full, quick)
@@ -151,7 +152,8 @@ func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 }
 
 func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job) ([]*result.Set, []error) {
-	sets, errs := make([]*result.Set, len(jobs)), make([]error, len(jobs))
+	sets := make([]*result.Set, len(jobs))
+	errs := make([]error, len(jobs))
 	r.ParallelFor(len(jobs), func(i int) {
 		ofJob := progress.Part(ctx, r.shareOfRun())
 		sets[i], errs[i] = r.Kept(&jobs[i]), ctx.Err()

@@ -62,7 +62,8 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 				})
 			})
 			if len(settings) > 0 {
-				selected.ComponentPaths, selected.Settings = append(selected.ComponentPaths, path), settings
+				selected.ComponentPaths = append(selected.ComponentPaths, path)
+				selected.Settings = settings
 			}
 		}
 		if len(selected.ComponentPaths) > 0 {
@@ -113,7 +114,8 @@ func Text(heading string, all []scenario.ComponentSettings, groupDefaults bool, 
 // their column instead of widening it.
 func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width int) {
 	const maxNameWidth, maxValueWidth = 38, 18
-	nameWidth, valueWidth := 0, 0
+	nameWidth := 0
+	valueWidth := 0
 	for _, e := range rows {
 		if n := len(e.OwnName); n <= maxNameWidth {
 			nameWidth = max(nameWidth, n)

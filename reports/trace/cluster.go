@@ -76,7 +76,9 @@ func processStateName(kind eventlog.ProcessEventKind) string {
 // traceServerLifecycle adds a trace event for each period in which a broker or controller was not
 // operating normally. Each event is named after the state, such as "paused".
 func (t *tracer) traceServerLifecycle(node int32) {
-	pid, since, state := t.serverPID(node), time.Duration(0), ""
+	pid := t.serverPID(node)
+	since := time.Duration(0)
+	state := ""
 	endState := func(at time.Duration) {
 		if state != "" {
 			t.addDurationEvent(pid, lifecycleThreadID, since, at, state, "life")
@@ -88,7 +90,8 @@ func (t *tracer) traceServerLifecycle(node int32) {
 			continue
 		}
 		endState(l.At)
-		since, state = l.At, processStateName(l.Kind)
+		since = l.At
+		state = processStateName(l.Kind)
 		if l.Kind == eventlog.Started && node >= t.BrokerCount {
 			state = "" // Do not show a "starting" state for a dedicated controller, because it has no startup phase.
 		}
@@ -106,17 +109,20 @@ func (t *tracer) traceClusterMetadata() {
 		changes[e.Partition] = append(changes[e.Partition], e)
 	}
 	for p := range t.Partitions {
-		state, since := t.Partitions[p].InitialState, time.Duration(0)
+		state := t.Partitions[p].InitialState
+		since := time.Duration(0)
 		for _, e := range changes[p] {
 			t.addDurationEvent(pid, partitionThreadID(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
 			t.tracePartitionChange(int32(p), e)
-			state, since = e.After, e.At
+			state = e.After
+			since = e.At
 		}
 		t.addDurationEvent(pid, partitionThreadID(int32(p)), since, t.EndTime, t.describePartitionState(int32(p), &state), "metadata")
 	}
 	for i := range t.ControllerChanges {
 		c := &t.ControllerChanges[i]
-		to, name := t.EndTime, "no active controller"
+		to := t.EndTime
+		name := "no active controller"
 		later := t.ControllerChanges[i+1:]
 		next := slices.IndexFunc(later, func(x eventlog.ControllerChange) bool { return x.Cluster == c.Cluster })
 		if next >= 0 {
@@ -178,8 +184,11 @@ func (t *tracer) addFaultTraceEvents() {
 // gets an instant event. Each period in which the fault is active on any node gets a duration
 // event.
 func (t *tracer) addTraceEventsForFault(index int32) {
-	since, open := time.Duration(0), 0
-	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.firstPIDs.faults, index+1
+	since := time.Duration(0)
+	open := 0
+	name := t.Spec.Faults[index].Kind.String()
+	pid := t.firstPIDs.faults
+	tid := index + 1
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		switch {

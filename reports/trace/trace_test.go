@@ -107,7 +107,8 @@ type thread struct{ pid, tid int }
 // timestamps never decrease.
 func checkNamesAndTimeOrder(t *testing.T, events []decodedEvent) {
 	t.Helper()
-	processes, threads := map[int]string{}, map[thread]string{}
+	processes := map[int]string{}
+	threads := map[thread]string{}
 	last := 0.0
 	for i := range events {
 		e := &events[i]
@@ -169,7 +170,8 @@ func checkDurationEvents(t *testing.T, events []decodedEvent) {
 			continue
 		}
 		key := thread{e.PID, e.TID}
-		list, n := begins[key], next[key]
+		list := begins[key]
+		n := next[key]
 		for n+1 < len(list) && *list[n+1].TimestampMicros <= *e.TimestampMicros {
 			n++
 		}
@@ -224,7 +226,8 @@ func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	s := recordScenarioEvents(t, "leader-crash-acks-1")
-	seen, elections := map[string]int{}, 0
+	seen := map[string]int{}
+	elections := 0
 	var lifecycle []string
 	for _, e := range writeAndDecodeTrace(t, s) {
 		seen[e.Phase+" "+e.Name]++
@@ -321,7 +324,8 @@ faults:
 	if err != nil {
 		t.Fatal(err)
 	}
-	events, counts := writeAndDecodeTrace(t, log), map[any]int{}
+	events := writeAndDecodeTrace(t, log)
+	counts := map[any]int{}
 	checkNamesAndTimeOrder(t, events)
 	for i := range events {
 		if events[i].Name == "process_name" {

@@ -236,7 +236,8 @@ func (t *tracer) traceConsumerPolls() {
 		}
 		pid, tid := t.memberThreadIDs(i, pollThreadOffset)
 		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "processing", "process", eventArg{name: "records", value: records[i]})
-		firstPoll[i], records[i] = 0, 0
+		firstPoll[i] = 0
+		records[i] = 0
 	}
 	for i := range t.PollProcessingEnds {
 		e := t.PollProcessingEnds[i]

@@ -65,7 +65,8 @@ func (n nullDistribution) minCoveredValuesToPass(values int, level float64) int 
 // Each resample treats randomly chosen simulated runs of one result.Set as the measured
 // repetitions.
 func (s *comparedScenario) sampleNullDistributions(expectedUncoveredFraction float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
-	all, byMetric = newNullDistribution(expectedUncoveredFraction, resamples), map[string]nullDistribution{}
+	all = newNullDistribution(expectedUncoveredFraction, resamples)
+	byMetric = map[string]nullDistribution{}
 	var counted []*metricRowState
 	for _, r := range s.rows {
 		if !r.CountsInVerdict {

@@ -135,7 +135,8 @@ func (r *MetricRow) severityPrefix() string {
 // explain describes the overall verdict in sentences.
 func (v *Verification) explain() []string {
 	p := &v.OverallSummary
-	least, ending := p.MinCoveredValues, "A correct model fails at most 1 in 20 verifications."
+	least := p.MinCoveredValues
+	ending := "A correct model fails at most 1 in 20 verifications."
 	if v.CoverageGate != nil {
 		least = v.CoverageGate.MinCoveredValues
 		ending = fmt.Sprintf("Only the overall coverage decides the verdict: a model whose intervals cover %s fails %s of verifications.",

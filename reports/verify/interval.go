@@ -29,7 +29,8 @@ func (r *metricRowState) computePredictionInterval() {
 	n := float64(r.PredictedValueCount)
 	excludedFraction, guaranteed := tailFraction(r.effectiveSampleSize())
 	at := max(int(excludedFraction*(n+1)+roundingEpsilon), 1)
-	r.IntervalLow, r.IntervalHigh = result.Figure(r.sortedPredictedValues[at-1]), result.Figure(r.sortedPredictedValues[len(r.sortedPredictedValues)-at])
+	r.IntervalLow = result.Figure(r.sortedPredictedValues[at-1])
+	r.IntervalHigh = result.Figure(r.sortedPredictedValues[len(r.sortedPredictedValues)-at])
 	r.GuaranteedCoverage = result.Figure(guaranteed)
 	r.PredictedMedian = result.Figure(stats.Median(r.sortedPredictedValues))
 	for _, p := range reportedQuantiles() {
@@ -71,7 +72,8 @@ func intraclassCorrelation(values [][]float64) float64 {
 		if len(group) == 0 {
 			continue
 		}
-		n, s := float64(len(group)), 0.0
+		n := float64(len(group))
+		s := 0.0
 		for _, v := range group {
 			s += v
 			squares += float64(v * v)

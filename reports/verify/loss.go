@@ -22,7 +22,8 @@ func (s *comparedScenario) lossProbabilityRows() []*metricRowState {
 			predicted = append(predicted, result.DropNaN(statisticValuesPerRun(set, name, "value"))...)
 		}
 		measured := result.DropNaN(statisticValuesPerRun(s.input.Measured, name, "value"))
-		share, observed := sum(predicted)/float64(len(predicted)), sum(measured)/float64(len(measured))
+		share := sum(predicted) / float64(len(predicted))
+		observed := sum(measured) / float64(len(measured))
 		low, high := proportionPredictionInterval(int(sum(predicted)), len(predicted), len(measured))
 		r := &metricRowState{baseMetricName: metricname.LossProbability, MetricRow: MetricRow{
 			Metric: name, Statistic: "share", Unit: "ratio", MetricKind: result.Ratio.String(), Verdict: NoData, NotCountedReason: ReasonInformational,

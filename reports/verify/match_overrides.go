@@ -18,7 +18,8 @@ func MatchOverrides(measured *result.Set, original []scenario.Override, parse fu
 	}
 	former := [][]scenario.Override{nil}
 	if spec := parse(original); spec != nil {
-		defaults, versions := spec.LegacyDefaultOverrides(), spec.LegacyVersionOverrides()
+		defaults := spec.LegacyDefaultOverrides()
+		versions := spec.LegacyVersionOverrides()
 		former = append(former, defaults, versions, slices.Concat(defaults, versions))
 		if sessions := spec.LegacySessionOverrides(); len(sessions) > 0 {
 			former = append(former, slices.Concat(versions, sessions), slices.Concat(defaults, versions, sessions))

@@ -84,7 +84,8 @@ func secondsToDuration(n result.Figure) time.Duration {
 
 // newPlotData extracts the data that a report plots from an input.
 func newPlotData(in *ScenarioInput) *PlotData {
-	about, grid := &in.Measured.About, in.Measured.Grid
+	about := &in.Measured.About
+	grid := in.Measured.Grid
 	p := &PlotData{
 		Description: about.Description, ScenarioText: about.Text, Overrides: about.Overrides,
 		DurationSeconds: result.Figure(about.Duration.Seconds()), WarmupSeconds: result.Figure(about.Warmup.Seconds()),
@@ -142,7 +143,8 @@ func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.Se
 	for i, w := range weights {
 		all.Mean[i] /= w
 		if w == 0 { // Where no result set had a value, the mean becomes NaN (0/0). Set the range to NaN too.
-			all.Min[i], all.Max[i] = math.NaN(), math.NaN()
+			all.Min[i] = math.NaN()
+			all.Max[i] = math.NaN()
 		}
 	}
 	return all, true

@@ -20,7 +20,9 @@ func observationRateMismatchNotes(in *ScenarioInput) []string {
 		if !found || metric.VerificationRole == scenario.RoleNotCompared {
 			continue
 		}
-		k, m, n := 0, 0, in.Measured.Replications
+		k := 0
+		m := 0
+		n := in.Measured.Replications
 		for _, set := range in.Predicted {
 			if p, found := set.Metric(metric.Name); found {
 				k += len(result.DropNaN(p.PerRunValues(column)))

@@ -11,7 +11,8 @@ import (
 // computeRankPValue sets the p-value of a two-sided test on the ranks of the measured values among
 // the predicted values.
 func (r *metricRowState) computeRankPValue() {
-	n, sum := 0.0, 0.0
+	n := 0.0
+	sum := 0.0
 	for _, v := range r.measuredValues {
 		if math.IsNaN(v) {
 			continue
@@ -23,7 +24,8 @@ func (r *metricRowState) computeRankPValue() {
 	}
 	// The n measured runs share one machine and are correlated with coefficient ρ, so their
 	// effective number is n/(1+(n−1)ρ).
-	effectiveN, samples := n/(1+float64((n-1)*r.intraclassCorrelation)), r.effectiveSampleSize()
+	effectiveN := n / (1 + float64((n-1)*r.intraclassCorrelation))
+	samples := r.effectiveSampleSize()
 	z := sum / n * math.Sqrt(effectiveN) / math.Sqrt(1+effectiveN/samples)
 	p := 2 * distuv.UnitNormal.CDF(-math.Abs(z))
 	r.PValue = result.Figure(min(max(p, 2/binomialCoefficient(samples+effectiveN, effectiveN)), 1))

@@ -39,7 +39,9 @@ func (r *metricRowState) computeScores() {
 	r.MeasuredMedian = result.Figure(median)
 	r.RelativeError = result.Figure(relativeError(float64(r.PredictedMedian), median, r.Unit))
 	r.IntervalScore = result.Figure(penalties / float64(len(values)))
-	r.ReferenceIntervalScore, r.IntervalWidthToSpreadRatio, r.widthToSpreadRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
+	r.ReferenceIntervalScore = result.UnknownFigure()
+	r.IntervalWidthToSpreadRatio = result.UnknownFigure()
+	r.widthToSpreadRatio = math.NaN()
 	if len(values) < minRepetitions {
 		return
 	}

@@ -53,7 +53,8 @@ func TestSeriesScore(t *testing.T) {
 		{Metric: "lag.time max", Unit: "s", Measured: 10, Median: 1, Low: 1, High: 20, IsInside: true, IsUnderestimate: true},
 	}
 	for i := range want {
-		want[i].Scenario, want[i].Repetition = "scenario", 2
+		want[i].Scenario = "scenario"
+		want[i].Repetition = 2
 	}
 	if diff := cmp.Diff(want, s.Misses); diff != "" {
 		t.Errorf("misses (-want +got):\n%s", diff)

@@ -133,7 +133,8 @@ func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	if n := len(rowsCountedInVerdict([]*comparedScenario{s}, includeAllRows)); n != 4 {
 		t.Fatalf("%d rows count, want 4", n)
 	}
-	mean, squares := 0.0, 0.0
+	mean := 0.0
+	squares := 0.0
 	for _, e := range s.coverageNullDistribution.excessUncoveredCounts {
 		mean += e / float64(len(s.coverageNullDistribution.excessUncoveredCounts))
 		squares += e * e / float64(len(s.coverageNullDistribution.excessUncoveredCounts))
@@ -265,7 +266,8 @@ func TestProportionPredictionIntervals(t *testing.T) {
 	t.Parallel()
 	low, high := proportionPredictionInterval(300_000, 1_000_000, 20)
 	b := distuv.Binomial{N: 20, P: 0.3}
-	wantLow, wantHigh := 0., 0.
+	wantLow := 0.
+	wantHigh := 0.
 	for b.CDF(wantLow) < 0.025 {
 		wantLow++
 	}
@@ -308,7 +310,9 @@ func TestJSONRoundTrip(t *testing.T) {
 		t.Error("writing what was read gives other bytes")
 	}
 	again := c.verify(t, 3)
-	again.Version, again.Calibration, again.Environment = v.Version, v.Calibration, v.Environment
+	again.Version = v.Version
+	again.Calibration = v.Calibration
+	again.Environment = v.Environment
 	second.Reset()
 	if err := again.WriteJSON(&second); err != nil || !bytes.Equal(first.Bytes(), second.Bytes()) {
 		t.Errorf("equal inputs give other bytes (%v)", err)

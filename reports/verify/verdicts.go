@@ -137,7 +137,8 @@ func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
 
 // buildResult returns the scenario's result without a verdict.
 func (s *comparedScenario) buildResult() ScenarioResult {
-	measured, predicted := s.input.Measured, s.input.Predicted
+	measured := s.input.Measured
+	predicted := s.input.Predicted
 	o := ScenarioResult{
 		Name: measured.Scenario, SpecSHA256: measured.SpecSHA256, Verdict: NoData, AdjustedPValue: result.UnknownFigure(),
 		ModelName: predicted[0].Plane, SimulatedRuns: s.input.totalReplications(), HardwareProfileCount: len(predicted), MeasuredRuns: measured.Replications,

@@ -228,7 +228,8 @@ func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	trials := 10
-	strict, loose := 0, 0
+	strict := 0
+	loose := 0
 	for n := range trials {
 		c := syntheticVerification{scenarioCount: 8, mispredictedScenarioCount: 8, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0), measurementGenerator: machineDependentGenerator(0.15)}
 		if c.verifyWithMinCoverage(t, n, 0.95).Verdict == Pass {
@@ -248,7 +249,8 @@ func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
 // verifySamples verifies a single scenario with the given samples.
 func verifySamples(t *testing.T, predicted, measured map[string][][]float64) *Verification {
 	t.Helper()
-	n, m := 0, 0
+	n := 0
+	m := 0
 	for _, values := range predicted {
 		n = len(values[0])
 	}
@@ -329,9 +331,11 @@ func TestMetricsWithIdenticalValuesAreCountedOnce(t *testing.T) {
 	same := map[string][][]float64{}
 	measured := map[string][][]float64{}
 	for _, name := range []string{"produce.stall", "produce.stall{topic=events}", "leaderless.time"} {
-		same[name], measured[name] = increasingSamples(1, 100), [][]float64{{20, 30}}
+		same[name] = increasingSamples(1, 100)
+		measured[name] = [][]float64{{20, 30}}
 	}
-	same["produce.stall{topic=other}"], measured["produce.stall{topic=other}"] = increasingSamples(1, 100), [][]float64{{20, 31}}
+	same["produce.stall{topic=other}"] = increasingSamples(1, 100)
+	measured["produce.stall{topic=other}"] = [][]float64{{20, 31}}
 	distribution := increasingSamples(1, 100)[0]
 	same["leader.failover"] = [][]float64{distribution, distribution, distribution, distribution}
 	measured["leader.failover"] = [][]float64{{40, 50}, {40, 50}, {40, 50}, {40, 51}}
@@ -461,7 +465,8 @@ func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 		Measured:  newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
-		set.About.Doubts, set.Warnings = []string{ambiguity}, []diag.Warning{{Text: ambiguity}, {Text: "another"}}
+		set.About.Doubts = []string{ambiguity}
+		set.Warnings = []diag.Warning{{Text: ambiguity}, {Text: "another"}}
 	}
 	v, err := Compare([]ScenarioInput{in})
 	if err != nil {

@@ -20,7 +20,8 @@ func (e *backlogEstimator) update(now time.Duration, state *GroupState) float64 
 	if e.lastEndOffsetSum > 0 && now > e.lastUpdatedAt {
 		e.inputRecordsPerSecond = max(0, float64(end-e.lastEndOffsetSum)/(now-e.lastUpdatedAt).Seconds())
 	}
-	e.lastEndOffsetSum, e.lastUpdatedAt = end, now
+	e.lastEndOffsetSum = end
+	e.lastUpdatedAt = now
 	return min(e.inputRecordsPerSecond*state.OldestRecordAge.Seconds(), committedLag(state.Partitions))
 }
 

@@ -62,7 +62,8 @@ type clutchReading struct {
 func (c *clutchScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
 
 func (c *clutchScaler) Evaluate(state *GroupState) Decision {
-	now, n := c.nextDueAt, state.RequestedMembers
+	now := c.nextDueAt
+	n := state.RequestedMembers
 	c.nextDueAt += c.interval
 	reading := clutchReading{cpuPercent: 100 * state.CPUUtilization}
 	backlog := c.backlogEstimator.update(now, state)
@@ -88,7 +89,9 @@ func (c *clutchScaler) Evaluate(state *GroupState) Decision {
 	case cooling:
 		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.LimitedBy, c.lastScaledAt = allowed, clampReason(desired, allowed), now
+		d.Members = allowed
+		d.LimitedBy = clampReason(desired, allowed)
+		c.lastScaledAt = now
 		direction := 1
 		if allowed < n {
 			direction = -1

@@ -60,7 +60,8 @@ func newClutchRPSScaler(config *Config, evaluationTicker ticker) Scaler {
 func (c *clutchRPSScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
 
 func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
-	now, n := c.nextDueAt, state.RequestedMembers
+	now := c.nextDueAt
+	n := state.RequestedMembers
 	c.nextDueAt += c.interval
 	backlog := c.backlogEstimator.update(now, state)
 	if state.ReadyMembers == 0 {
@@ -91,7 +92,10 @@ func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
 	case now < c.lastScaledAt+c.cooldown:
 		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.LimitedBy, c.lastScaledAt, c.errorIntegral = allowed, clampReason(d.DesiredMembers, allowed), now, 0
+		d.Members = allowed
+		d.LimitedBy = clampReason(d.DesiredMembers, allowed)
+		c.lastScaledAt = now
+		c.errorIntegral = 0
 	}
 	return d
 }
@@ -127,7 +131,10 @@ func (c *clutchRPSScaler) updateSetPoint() {
 	for range int(c.cooldown / c.interval) {
 		sum = float64(sum*c.integralRetentionFactor) + 1
 	}
-	c.targetRatePerMember, c.controllerGain, c.lastControlError, c.errorIntegral = setPoint, 1/max(setPoint, 1)/max(sum, 1), 0, 0
+	c.targetRatePerMember = setPoint
+	c.controllerGain = 1 / max(setPoint, 1) / max(sum, 1)
+	c.lastControlError = 0
+	c.errorIntegral = 0
 }
 
 // A histogram counts values of 1 or more in buckets that are each 0.5 % wide.

@@ -57,7 +57,8 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 		{110_000, 95_000, 1, 16, 5*time.Minute + 15*time.Minute},
 		{20_000, 20_000, 0.2, 4, 5*time.Minute + 15*time.Minute + time.Hour},
 	} {
-		s, v := New(defaultFlinkConfig(), 0), GroupState{RequestedMembers: 8, ReadyMembers: 8, ProcessedRecordsPerSecond: c.processed, Utilization: c.utilization}
+		s := New(defaultFlinkConfig(), 0)
+		v := GroupState{RequestedMembers: 8, ReadyMembers: 8, ProcessedRecordsPerSecond: c.processed, Utilization: c.utilization}
 		v.Partitions = make([]PartitionOffsets, 64)
 		var at time.Duration
 		var last Decision

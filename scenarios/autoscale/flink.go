@@ -82,7 +82,8 @@ type flinkReading struct {
 func (f *flinkScaler) NextEvaluationAt() time.Duration { return f.nextDueAt }
 
 func (f *flinkScaler) Evaluate(state *GroupState) Decision {
-	now, n := f.nextDueAt, state.RequestedMembers
+	now := f.nextDueAt
+	n := state.RequestedMembers
 	f.nextDueAt += f.interval
 	backlog := f.backlogEstimator.update(now, state)
 	reading, ok := f.delayedReadings.pushAndReadDelayed(now, flinkReading{now, state.ProcessedRecordsPerSecond, f.backlogEstimator.inputRecordsPerSecond, state.Utilization, backlog})
@@ -111,7 +112,8 @@ func (f *flinkScaler) Evaluate(state *GroupState) Decision {
 			d.LimitedBy = LimitedByPolicy
 			return d
 		}
-		f.capacityBeforeScaleUp, f.expectedCapacityAfterScaleUp = capacity, capacity*float64(d.DesiredMembers)/float64(n)
+		f.capacityBeforeScaleUp = capacity
+		f.expectedCapacityAfterScaleUp = capacity * float64(d.DesiredMembers) / float64(n)
 	case d.DesiredMembers == n:
 		f.pendingScaleDowns = f.pendingScaleDowns[:0]
 		return d
@@ -126,7 +128,8 @@ func (f *flinkScaler) Evaluate(state *GroupState) Decision {
 		}
 		f.pendingScaleDowns = f.pendingScaleDowns[:0]
 	}
-	d.Members, f.lastScaledAt = d.DesiredMembers, now
+	d.Members = d.DesiredMembers
+	f.lastScaledAt = now
 	return d
 }
 
@@ -135,7 +138,9 @@ func (f *flinkScaler) Evaluate(state *GroupState) Decision {
 func (f *flinkScaler) windowAverage() flinkReading {
 	var sum flinkReading
 	for _, r := range f.windowReadings {
-		sum.processedRate, sum.utilization, sum.inputRate = sum.processedRate+r.processedRate, sum.utilization+r.utilization, sum.inputRate+r.inputRate
+		sum.processedRate += r.processedRate
+		sum.utilization += r.utilization
+		sum.inputRate += r.inputRate
 	}
 	count := float64(len(f.windowReadings))
 	return flinkReading{processedRate: sum.processedRate / count, utilization: sum.utilization / count, inputRate: sum.inputRate / count, backlogRecords: f.windowReadings[len(f.windowReadings)-1].backlogRecords}
@@ -168,9 +173,11 @@ func (f *flinkScaler) requiredCapacity(input, backlog, utilization float64, incl
 // desiredMembers returns the size to which a group of n members should be scaled, and the limit, if
 // any, that constrained that size.
 func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, partitions int) (int, LimitReason) {
-	minCapacity, maxCapacity := f.requiredCapacity(input, backlog, f.maxUtilization, false), f.requiredCapacity(input, backlog, f.minUtilization, true)
+	minCapacity := f.requiredCapacity(input, backlog, f.maxUtilization, false)
+	maxCapacity := f.requiredCapacity(input, backlog, f.minUtilization, true)
 	if backlog > input*f.maxLagForScaleDown.Seconds() {
-		minCapacity, maxCapacity = f.requiredCapacity(input, backlog, 1, false), math.Inf(1)
+		minCapacity = f.requiredCapacity(input, backlog, 1, false)
+		maxCapacity = math.Inf(1)
 	}
 	if capacity >= minCapacity && capacity <= maxCapacity {
 		return n, WithinTolerance

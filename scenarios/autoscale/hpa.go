@@ -89,9 +89,11 @@ const DownscaleStabilizationWindow = 300 * time.Second
 // isWithinTolerance reports whether the ratio of a metric to its target is too close to 1 to
 // trigger scaling.
 func (h *hpaController) isWithinTolerance(ratio float64) bool {
-	up, down := h.defaultTolerance, h.defaultTolerance
+	up := h.defaultTolerance
+	down := h.defaultTolerance
 	if h.behavior != nil {
-		up, down = h.behavior.Up.Tolerance, h.behavior.Down.Tolerance
+		up = h.behavior.Up.Tolerance
+		down = h.behavior.Down.Tolerance
 	}
 	return 1-down <= ratio && ratio <= 1+up
 }
@@ -109,11 +111,14 @@ func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, L
 	case n < h.minMembers:
 		return h.recordScaleEvent(now, n, h.minMembers), AtMinimum
 	}
-	stabilized, lower, upper := h.applyStabilizationWindow(now, n, desired), h.minMembers, h.maxMembers
+	stabilized := h.applyStabilizationWindow(now, n, desired)
+	lower := h.minMembers
+	upper := h.maxMembers
 	if h.behavior == nil {
 		upper = min(upper, max(2*n, 4)) // Allow at most twice the size, or 4 members (Kubernetes's scaleUpLimitFactor and scaleUpLimitMinimum).
 	} else {
-		lower, upper = max(lower, h.scaleDownLimit(now, n)), min(upper, h.scaleUpLimit(now, n))
+		lower = max(lower, h.scaleDownLimit(now, n))
+		upper = min(upper, h.scaleUpLimit(now, n))
 	}
 	to := min(max(stabilized, lower), upper)
 	switch {

@@ -48,7 +48,8 @@ func newHPAMetric(config *Config, target MetricTarget) hpaMetric {
 	m := hpaMetric{gauge: gauge{metricName: target.Metric, cpuWhenBusy: config.CPUWhenBusy(), delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}, targetValue: target.Target}
 	switch target.Metric {
 	case "lag", metricTotalLag:
-		m.gauge.metricName, m.mode = metricTotalLag, scaleByAverageValue
+		m.gauge.metricName = metricTotalLag
+		m.mode = scaleByAverageValue
 	case "cpu":
 		m.mode = scaleByPodAverage
 		return m
@@ -82,7 +83,8 @@ func newPodAutoscaler(config *Config, evaluationTicker ticker) Scaler {
 func (p *podAutoscaler) NextEvaluationAt() time.Duration { return p.nextDueAt }
 
 func (p *podAutoscaler) Evaluate(state *GroupState) Decision {
-	now, n := p.nextDueAt, state.RequestedMembers
+	now := p.nextDueAt
+	n := state.RequestedMembers
 	p.nextDueAt += p.interval
 	best, found := largestSizeProposal(p.metrics, now, state, &p.hpa)
 	if !found {
@@ -124,7 +126,8 @@ func largestSizeProposal(metrics []hpaMetric, now time.Duration, state *GroupSta
 			p.proposedMembers = state.RequestedMembers
 		}
 		if !found || p.proposedMembers > best.proposedMembers {
-			best, found = p, true
+			best = p
+			found = true
 		}
 	}
 	return best, found && !(anyUnavailable && best.proposedMembers < state.RequestedMembers)

@@ -57,7 +57,8 @@ type kedaScaler struct {
 }
 
 func newKedaScaler(config *Config, evaluationTicker ticker) Scaler {
-	p, flags := config.Parameters, config.Flags
+	p := config.Parameters
+	flags := config.Flags
 	k := &kedaScaler{
 		lagReader: kedaLagReader{
 			lagThreshold: p["lag_threshold"], resetToEarliest: config.Words["offset_reset_policy"] == "earliest",
@@ -88,8 +89,10 @@ func (k *kedaScaler) NextEvaluationAt() time.Duration {
 }
 
 func (k *kedaScaler) Evaluate(state *GroupState) Decision {
-	now, n := k.NextEvaluationAt(), state.RequestedMembers
-	isPollDue, isSyncDue := k.pollTicker.advanceIfDue(now), k.hpaSyncTicker.advanceIfDue(now)
+	now := k.NextEvaluationAt()
+	n := state.RequestedMembers
+	isPollDue := k.pollTicker.advanceIfDue(now)
+	isSyncDue := k.hpaSyncTicker.advanceIfDue(now)
 	if isPollDue {
 		reading, ok := k.readTrigger(now, state)
 		if !ok {
@@ -148,7 +151,8 @@ func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
 // syncHPA performs one sync of the HorizontalPodAutoscaler.
 func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaReading) Decision {
 	n := state.RequestedMembers
-	ratio, recommended := reading.reportedValue/k.lagReader.lagThreshold, int(math.Ceil(reading.reportedValue/k.lagReader.lagThreshold))
+	ratio := reading.reportedValue / k.lagReader.lagThreshold
+	recommended := int(math.Ceil(reading.reportedValue / k.lagReader.lagThreshold))
 	d := Decision{MetricValue: reading.reportedValue, DesiredMembers: int(math.Ceil(reading.uncappedValue / k.lagReader.lagThreshold))}
 	if k.isMetricTypeValue {
 		recommended = int(math.Ceil(ratio * float64(min(state.ReadyMembers, n))))
@@ -156,14 +160,19 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	} else {
 		ratio /= float64(n)
 	}
-	isCapped, withinTolerance := recommended < d.DesiredMembers, n > 0 && k.hpa.isWithinTolerance(ratio)
+	isCapped := recommended < d.DesiredMembers
+	withinTolerance := n > 0 && k.hpa.isWithinTolerance(ratio)
 	isShortOfTarget := withinTolerance && recommended > n
 	if withinTolerance {
 		recommended = n
 	}
 	if other, reading := largestSizeProposal(k.extraMetrics, now, state, &k.hpa); reading && other.proposedMembers > recommended {
-		recommended, isCapped, withinTolerance = other.proposedMembers, false, other.withinTolerance
-		d.MetricValue, d.MetricIndex, d.DesiredMembers = other.metricValue, 1+other.metricIndex, other.desiredMembers
+		recommended = other.proposedMembers
+		isCapped = false
+		withinTolerance = other.withinTolerance
+		d.MetricValue = other.metricValue
+		d.MetricIndex = 1 + other.metricIndex
+		d.DesiredMembers = other.desiredMembers
 	}
 	d.Members, d.LimitedBy = k.hpa.nextGroupSize(now, n, recommended)
 	switch {

@@ -42,7 +42,8 @@ func (k *kedaLagReader) read(partitions []PartitionOffsets) kedaReading {
 			countedLag = 0
 		}
 		k.previousCommittedOffsets[i] = p.Committed
-		total, activationLag = total+countedLag, activationLag+lag
+		total += countedLag
+		activationLag += lag
 		if countedLag > 0 {
 			lagging++
 		}

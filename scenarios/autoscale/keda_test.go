@@ -55,7 +55,8 @@ func partitionsWithLag(partitions int, lag int64) []PartitionOffsets {
 	all := make([]PartitionOffsets, partitions)
 	for i := range all {
 		each := lag / int64(partitions-i)
-		all[i], lag = PartitionOffsets{LogEnd: 1e9, Committed: 1e9 - each}, lag-each
+		all[i] = PartitionOffsets{LogEnd: 1e9, Committed: 1e9 - each}
+		lag -= each
 	}
 	return all
 }
@@ -224,7 +225,9 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 	t.Parallel()
 	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // The key is the commit time within each minute, and the value is the expected number of HPA reads that see lag.
-		s, readsWithLag, reads := newTestKeda(1000, withFlagEnabled("exclude_persistent_lag")), 0, 0
+		s := newTestKeda(1000, withFlagEnabled("exclude_persistent_lag"))
+		readsWithLag := 0
+		reads := 0
 		for s.NextEvaluationAt() < 10*time.Minute {
 			committed := int64((s.NextEvaluationAt()-offset+time.Minute)/time.Minute) * 1000
 			d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Partitions: []PartitionOffsets{{LogEnd: committed + 50_000, Committed: committed}}})

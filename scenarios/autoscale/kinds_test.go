@@ -20,17 +20,20 @@ func newThroughputScaler(kind string, parameters map[string]float64) Scaler {
 // change.
 func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration) float64) (groupSizes []int, at []time.Duration) {
 	const memberCapacity = 1190
-	backlog, previous := 0.0, time.Duration(0)
+	backlog := 0.0
+	previous := time.Duration(0)
 	for s.NextEvaluationAt() <= until {
 		now := s.NextEvaluationAt()
 		step := (now - previous).Seconds()
 		backlog += rate(now) * step
 		processed := min(backlog, memberCapacity*float64(n)*step)
-		backlog, previous = backlog-processed, now
+		backlog -= processed
+		previous = now
 		v := GroupState{RequestedMembers: n, ReadyMembers: n, ProcessedRecordsPerSecond: processed / max(step, 1)}
 		if d := s.Evaluate(&v); d.Members != n {
 			n = d.Members
-			groupSizes, at = append(groupSizes, n), append(at, now)
+			groupSizes = append(groupSizes, n)
+			at = append(at, now)
 		}
 	}
 	return groupSizes, at
@@ -99,7 +102,8 @@ func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 // number of members.
 func TestTargetTrackingOnTotalLagNeverConverges(t *testing.T) {
 	t.Parallel()
-	s, n := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: defaultTargetTrackingParameters()}, 0), 4
+	s := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: defaultTargetTrackingParameters()}, 0)
+	n := 4
 	var groupSizes []int
 	for s.NextEvaluationAt() < 20*time.Minute {
 		d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)})
@@ -268,15 +272,18 @@ func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 // hours, but never below the minimum.
 func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 	t.Parallel()
-	s, n := New(&Config{Kind: "managed_flink", Min: 3, Max: 10, Interval: 15 * time.Second, Metric: "cpu"}, 0), 4
+	s := New(&Config{Kind: "managed_flink", Min: 3, Max: 10, Interval: 15 * time.Second, Metric: "cpu"}, 0)
+	n := 4
 	groupSizes := map[time.Duration]int{}
 	for s.NextEvaluationAt() < 20*time.Hour {
-		now, busy := s.NextEvaluationAt(), 0.8
+		now := s.NextEvaluationAt()
+		busy := 0.8
 		if now >= time.Hour {
 			busy = 0.05
 		}
 		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, CPUUtilization: busy}); d.Members != n {
-			n, groupSizes[now] = d.Members, d.Members
+			n = d.Members
+			groupSizes[now] = d.Members
 		}
 	}
 	want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}

@@ -29,13 +29,15 @@ func (m *managedFlinkScaler) Evaluate(state *GroupState) Decision {
 		highCPU, highPoints = 0.75, 15
 		lowCPU, lowPoints   = 0.10, 360
 	)
-	now, n := m.nextDueAt, state.RequestedMembers
+	now := m.nextDueAt
+	n := state.RequestedMembers
 	m.nextDueAt += m.interval
 	cpu, ok := m.cpuGauge.read(now, state)
 	if !ok {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	m.consecutiveHighCPUPoints, m.consecutiveLowCPUPoints = m.consecutiveHighCPUPoints+1, m.consecutiveLowCPUPoints+1
+	m.consecutiveHighCPUPoints++
+	m.consecutiveLowCPUPoints++
 	if cpu < highCPU {
 		m.consecutiveHighCPUPoints = 0
 	}
@@ -57,7 +59,10 @@ func (m *managedFlinkScaler) Evaluate(state *GroupState) Decision {
 	case m.consecutiveHighCPUPoints < highPoints && m.consecutiveLowCPUPoints < lowPoints:
 		d.LimitedBy = WaitingForDataOrMembers
 	default:
-		d.Members, d.LimitedBy, m.consecutiveHighCPUPoints, m.consecutiveLowCPUPoints = allowed, clampReason(d.DesiredMembers, allowed), 0, 0
+		d.Members = allowed
+		d.LimitedBy = clampReason(d.DesiredMembers, allowed)
+		m.consecutiveHighCPUPoints = 0
+		m.consecutiveLowCPUPoints = 0
 	}
 	return d
 }

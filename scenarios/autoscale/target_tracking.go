@@ -56,11 +56,13 @@ func newTargetTrackingScaler(config *Config, evaluationTicker ticker) Scaler {
 func (t *targetTrackingScaler) NextEvaluationAt() time.Duration { return t.nextDueAt }
 
 func (t *targetTrackingScaler) Evaluate(state *GroupState) Decision {
-	now, n := t.nextDueAt, state.RequestedMembers
+	now := t.nextDueAt
+	n := state.RequestedMembers
 	t.nextDueAt += t.interval
 	value, ok := t.metric.read(now, state)
 	if ok {
-		t.metricSampleSum, t.metricSampleCount = t.metricSampleSum+value, t.metricSampleCount+1
+		t.metricSampleSum += value
+		t.metricSampleCount++
 	}
 	isPointComplete := t.dataPointTicker.advanceIfDue(now)
 	if !ok || isPointComplete && t.metricSampleCount == 0 {
@@ -104,12 +106,15 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 		case allowed <= n:
 			d.LimitedBy = CoolingDown
 		default:
-			d.Members, d.LimitedBy = allowed, clampReason(d.DesiredMembers, allowed)
+			d.Members = allowed
+			d.LimitedBy = clampReason(d.DesiredMembers, allowed)
 			if now < t.nextScaleOutAt && allowed < t.maxMembers {
 				d.LimitedBy = CoolingDown
 			}
 			t.membersAddedByLastScaleOut = step
-			t.nextScaleOutAt, t.nextScaleInAt = now+t.scaleOutCooldown, now+t.scaleOutCooldown // Start the scale-out cooldown, which also replaces any running scale-in cooldown.
+			// Start the scale-out cooldown, which also replaces any running scale-in cooldown.
+			t.nextScaleOutAt = now + t.scaleOutCooldown
+			t.nextScaleInAt = now + t.scaleOutCooldown
 		}
 	case t.lastDataPoint < t.lowAlarmFraction*t.targetValue:
 		switch {
@@ -121,7 +126,8 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 		case now < t.nextScaleInAt:
 			d.LimitedBy = CoolingDown
 		default:
-			d.Members, d.LimitedBy = allowed, clampReason(d.DesiredMembers, allowed)
+			d.Members = allowed
+			d.LimitedBy = clampReason(d.DesiredMembers, allowed)
 			t.nextScaleInAt = now + t.scaleInCooldown
 		}
 	}
@@ -132,8 +138,10 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 // consecutive high and low data points.
 func (t *targetTrackingScaler) finishDataPoint() {
 	t.lastDataPoint = t.metricSampleSum / t.metricSampleCount
-	t.metricSampleSum, t.metricSampleCount = 0, 0
-	t.consecutiveHighDataPoints, t.consecutiveLowDataPoints = t.consecutiveHighDataPoints+1, t.consecutiveLowDataPoints+1
+	t.metricSampleSum = 0
+	t.metricSampleCount = 0
+	t.consecutiveHighDataPoints++
+	t.consecutiveLowDataPoints++
 	if t.lastDataPoint <= t.targetValue {
 		t.consecutiveHighDataPoints = 0
 	}

@@ -53,7 +53,8 @@ func newThresholdScaler(config *Config, evaluationTicker ticker) Scaler {
 func (t *thresholdScaler) NextEvaluationAt() time.Duration { return t.nextDueAt }
 
 func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
-	now, n := t.nextDueAt, state.RequestedMembers
+	now := t.nextDueAt
+	n := state.RequestedMembers
 	t.nextDueAt += t.interval
 	value, ok := t.metric.read(now, state)
 	if !ok {
@@ -61,13 +62,15 @@ func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
 	}
 	high, low := t.addMetricSample(value)
 	d := Decision{Members: n, MetricValue: value, DesiredMembers: n, LimitedBy: WithinTolerance}
-	cooldown, hasEnoughPoints := t.scaleUpCooldown, high >= t.requiredThresholdCrossings
+	cooldown := t.scaleUpCooldown
+	hasEnoughPoints := high >= t.requiredThresholdCrossings
 	switch {
 	case value > t.scaleUpAbove:
 		d.DesiredMembers = n + t.membersPerScaleUp
 	case value < t.scaleDownBelow:
 		d.DesiredMembers = max(0, n-t.membersPerScaleDown)
-		cooldown, hasEnoughPoints = t.scaleDownCooldown, low >= t.requiredThresholdCrossings
+		cooldown = t.scaleDownCooldown
+		hasEnoughPoints = low >= t.requiredThresholdCrossings
 	default:
 		return d
 	}
@@ -82,7 +85,9 @@ func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
 	case now < t.lastScaledAt+cooldown:
 		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.LimitedBy, t.lastScaledAt = allowed, clampReason(d.DesiredMembers, allowed), now
+		d.Members = allowed
+		d.LimitedBy = clampReason(d.DesiredMembers, allowed)
+		t.lastScaledAt = now
 		clear(t.wasAboveThreshold) // Discard the metric history, because it was measured at the old group size.
 		clear(t.wasBelowThreshold)
 	}
@@ -94,7 +99,8 @@ func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
 func (t *thresholdScaler) addMetricSample(value float64) (high, low int) {
 	i := t.evaluationCount % len(t.wasAboveThreshold)
 	t.evaluationCount++
-	t.wasAboveThreshold[i], t.wasBelowThreshold[i] = value > t.scaleUpAbove, value < t.scaleDownBelow
+	t.wasAboveThreshold[i] = value > t.scaleUpAbove
+	t.wasBelowThreshold[i] = value < t.scaleDownBelow
 	for i := range t.wasAboveThreshold {
 		if t.wasAboveThreshold[i] {
 			high++

@@ -110,12 +110,15 @@ func (r *redactor) advanceTo(line, column int, keep bool) {
 		case r.lineIndex == line && r.column == 0:
 			r.out.WriteString(strings.Repeat(" ", n))
 		}
-		r.restOfLine, r.column = r.restOfLine[n:], r.column+n
+		r.restOfLine = r.restOfLine[n:]
+		r.column += n
 		if r.lineIndex >= line || r.lineIndex >= len(r.lines)-1 {
 			return
 		}
 		r.out.WriteByte('\n')
-		r.lineIndex, r.restOfLine, r.column = r.lineIndex+1, nil, 0
+		r.lineIndex++
+		r.restOfLine = nil
+		r.column = 0
 	}
 }
 

@@ -22,13 +22,15 @@ func Suggest(name string, candidates []string) string {
 // nearestCandidate returns the candidate with the smallest edit distance to name. Ties go to the
 // first one.
 func nearestCandidate(name string, candidates []string) string {
-	best, distance := "", 0
+	best := ""
+	distance := 0
 	for _, c := range candidates {
 		if best != "" && max(len(c)-len(name), len(name)-len(c)) >= distance {
 			continue // Skip a candidate whose length difference alone is at least the best distance so far.
 		}
 		if d := EditDistance(name, c); best == "" || d < distance {
-			best, distance = c, d
+			best = c
+			distance = d
 		}
 	}
 	return best
@@ -42,7 +44,8 @@ const maxEditDistanceInputBytes = 100
 // deletions, substitutions and transpositions of adjacent bytes that turn a into b, with no
 // substring edited twice.
 func EditDistance(a, b string) int {
-	a, b = a[:min(len(a), maxEditDistanceInputBytes)], b[:min(len(b), maxEditDistanceInputBytes)]
+	a = a[:min(len(a), maxEditDistanceInputBytes)]
+	b = b[:min(len(b), maxEditDistanceInputBytes)]
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // Strip the common prefix, because it does not affect the edit distance.
 		a, b = a[1:], b[1:]
 	}
@@ -50,7 +53,9 @@ func EditDistance(a, b string) int {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
 	var rows [3][maxEditDistanceInputBytes + 1]int // the last three rows of the distance matrix
-	prevPrev, prev, current := &rows[0], &rows[1], &rows[2]
+	prevPrev := &rows[0]
+	prev := &rows[1]
+	current := &rows[2]
 	for j := range len(b) + 1 {
 		current[j] = j
 	}

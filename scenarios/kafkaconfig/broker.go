@@ -177,8 +177,10 @@ func DefaultBrokerConfig() BrokerConfig {
 // GroupCoordinatorConfig overrides. The method also sets ReplicaDeleteDelay from the default file
 // deletion delay.
 func (c *BrokerConfig) inheritTopicDefaults(topics TopicConfig) {
-	c.OffsetsMinInsyncReplicas, c.OffsetsUncleanElection = topics.MinInsyncReplicas, topics.UncleanElection
-	c.OffsetsFlushMessages, c.OffsetsFlushTime = topics.FlushMessages, topics.FlushTime
+	c.OffsetsMinInsyncReplicas = topics.MinInsyncReplicas
+	c.OffsetsUncleanElection = topics.UncleanElection
+	c.OffsetsFlushMessages = topics.FlushMessages
+	c.OffsetsFlushTime = topics.FlushTime
 	c.ReplicaDeleteDelay = topics.FileDeleteDelay
 }
 
@@ -228,7 +230,8 @@ func brokerSettingConflicts(c BrokerConfig, settings []Setting) []diag.Problem {
 func consumerProtocolConflicts(c *BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	for i, value := range []time.Duration{c.ConsumerHeartbeat, c.ConsumerSession, c.ConsumerAssignment} {
-		least, most := c.ConsumerProtocolTimingBounds[i][0], c.ConsumerProtocolTimingBounds[i][1]
+		least := c.ConsumerProtocolTimingBounds[i][0]
+		most := c.ConsumerProtocolTimingBounds[i][1]
 		if value >= least && value <= most {
 			continue
 		}

@@ -102,10 +102,12 @@ func UnmetValueRequirement(valueType, value string) string {
 	}
 	kind, arguments, _ := strings.Cut(strings.TrimSuffix(valueType, ")"), "(")
 	words := strings.Split(arguments, ",")
-	valid, want := true, format.Alternatives(words)
+	valid := true
+	want := format.Alternatives(words)
 	switch kind {
 	case "bool":
-		valid, want = strings.EqualFold(value, "true") || strings.EqualFold(value, "false"), "true or false"
+		valid = strings.EqualFold(value, "true") || strings.EqualFold(value, "false")
+		want = "true or false"
 	case "oneof":
 		valid = slices.Contains(words, value)
 	case "anycase":
@@ -237,6 +239,7 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 	if c.Status == NotModelled && e.MatchesAssumedValue(value) {
 		c.Status = ValueAssumedByModels
 	}
-	c.Reason, c.MattersOnlyIfCompacted = group.Explanation, group.MattersOnlyIfCompacted
+	c.Reason = group.Explanation
+	c.MattersOnlyIfCompacted = group.MattersOnlyIfCompacted
 	return c, true
 }

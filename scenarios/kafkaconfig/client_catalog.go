@@ -141,7 +141,8 @@ func (c *ClientCatalog) SelectsDefault(name, value string) bool {
 	if isNullLiteral(value) {
 		return c.Has(name)
 	}
-	isZero, zeroSelectsDefault := strings.TrimRight(value, " ms") == "0", c.dialect.zeroSelectsDefault
+	isZero := strings.TrimRight(value, " ms") == "0"
+	zeroSelectsDefault := c.dialect.zeroSelectsDefault
 	return isZero && zeroSelectsDefault != nil && zeroSelectsDefault(name) && !c.Scope.DefinesSetting(name) && c.Has(name)
 }
 
@@ -349,7 +350,8 @@ func (c *ClientCatalog) suggestName(name string) string {
 	written := map[string]string{}
 	for _, known := range append(c.ownNames(), c.ModelledNames()...) {
 		if key := dotted(known); written[key] == "" && !strings.HasSuffix(known, "*") {
-			candidates, written[key] = append(candidates, key), known
+			candidates = append(candidates, key)
+			written[key] = known
 		}
 	}
 	const maxTypos = 2

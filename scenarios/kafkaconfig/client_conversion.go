@@ -128,7 +128,8 @@ func (c *ClientCatalog) RequiredCompanions(settings []Setting, canReplace func(S
 		kept := slices.DeleteFunc(slices.Clone(settings), func(s Setting) bool { return HasSetting(added, s.Name) })
 		count := len(c.Conflicts(append(kept, added...)))
 		if cmp.Or(cmp.Compare(count, fewest), cmp.Compare(len(added), len(required))) < 0 {
-			fewest, required = count, added
+			fewest = count
+			required = added
 		}
 	}
 	return required

@@ -63,7 +63,8 @@ func (c *TopicConfig) MaxSegmentTime() time.Duration {
 // (UnifiedLog.deleteOldSegments).
 func (c *TopicConfig) applyCleanupPolicy() {
 	if c.Compaction.Policy == CleanupCompact {
-		c.RetentionTime, c.RetentionBytes = quantity.Forever, math.MaxInt64
+		c.RetentionTime = quantity.Forever
+		c.RetentionBytes = math.MaxInt64
 	}
 }
 
@@ -100,7 +101,8 @@ const javaDoubleMaxText = "1.7976931348623157E308"
 
 func bindCleanupPolicy(field *CleanupPolicy) Binding {
 	return Binding{Get: func() string { return field.String() }, Set: func(text string) error {
-		compacts, deletes := false, false
+		compacts := false
+		deletes := false
 		for word := range strings.SplitSeq(strings.Trim(text, "[]"), ",") {
 			switch strings.TrimSpace(word) {
 			case "compact":

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -129,7 +129,10 @@ func DecodeConsumerConfig(client ClientLibrary, protocol RebalanceProtocol, sett
 // setOffsetReset parses auto.offset.reset, whose values must be lower case
 // (AutoOffsetResetStrategy.fromString).
 func setOffsetReset(c *ConsumerConfig, text string) error {
-	c.ResetEarliest, c.ResetNone, c.ResetDuration, c.ResetRewind = text == "earliest", text == "none", 0, 0
+	c.ResetEarliest = text == "earliest"
+	c.ResetNone = text == "none"
+	c.ResetDuration = 0
+	c.ResetRewind = 0
 	switch duration, isByDuration := strings.CutPrefix(text, "by_duration:"); {
 	case text == "earliest", text == "latest", text == "none":
 		return nil
@@ -180,13 +183,16 @@ func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 		var assignor Assignor
 		switch strings.TrimPrefix(word, "org.apache.kafka.clients.consumer.") {
 		case "RangeAssignor", "range":
-			assignor, eager = RangeAssignor, true
+			assignor = RangeAssignor
+			eager = true
 		case "StickyAssignor", "sticky":
-			assignor, eager = StickyAssignor, true
+			assignor = StickyAssignor
+			eager = true
 		case "CooperativeStickyAssignor", "cooperative-sticky":
 			assignor = StickyAssignor
 		case "RoundRobinAssignor", "roundrobin":
-			assignor, eager = RoundRobinAssignor, true
+			assignor = RoundRobinAssignor
+			eager = true
 		default:
 			return 0, false, fmt.Errorf("%q is not an assignor; use range, roundrobin, sticky or cooperative-sticky", word)
 		}
@@ -236,7 +242,8 @@ func setRemoteAssignor(field *Assignor, protocol RebalanceProtocol, text string)
 // the group uses the KIP-848 consumer protocol.
 func (c *ConsumerConfig) ApplyBrokerConfig(protocol RebalanceProtocol, broker *BrokerConfig) {
 	if protocol == ConsumerProtocol {
-		c.HeartbeatInterval, c.SessionTimeout = broker.ConsumerHeartbeat, broker.ConsumerSession
+		c.HeartbeatInterval = broker.ConsumerHeartbeat
+		c.SessionTimeout = broker.ConsumerSession
 	}
 }
 
@@ -283,7 +290,8 @@ func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, s
 // group.min.session.timeout.ms … group.max.session.timeout.ms. The cluster would respond with
 // INVALID_SESSION_TIMEOUT (GroupMetadataManager.classicGroupJoin).
 func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config ConsumerConfig, settings []Setting) []diag.Problem {
-	least, most := broker.GroupMinSessionTimeout, broker.GroupMaxSessionTimeout
+	least := broker.GroupMinSessionTimeout
+	most := broker.GroupMaxSessionTimeout
 	s, ok := FindSetting(settings, "session.timeout.ms")
 	if protocol.IsBrokerAssigned() || config.SessionTimeout >= least && config.SessionTimeout <= most {
 		return nil

@@ -37,28 +37,43 @@ const franzGoDialTimeout = 10 * time.Second
 
 // applyFranzGoDefaults sets the producer defaults in which franz-go differs from the Java client.
 func (c *ProducerConfig) applyFranzGoDefaults() {
-	c.Linger, c.BatchSize, c.MaxRequestSize = 10*time.Millisecond, 1000012, 100*unit.MiB
-	c.BufferMemory, c.BufferRecords, c.MaxBlock = quantity.Unbounded, 50000, quantity.Forever
-	c.DeliveryTimeout, c.Retries = quantity.Forever, quantity.Unbounded
-	c.RequestTimeout, c.RequestOverhead = 10*time.Second, franzGoRequestTimeoutOverhead
-	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
-	c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoffMax
+	c.Linger = 10 * time.Millisecond
+	c.BatchSize = 1000012
+	c.MaxRequestSize = 100 * unit.MiB
+	c.BufferMemory = quantity.Unbounded
+	c.BufferRecords = 50000
+	c.MaxBlock = quantity.Forever
+	c.DeliveryTimeout = quantity.Forever
+	c.Retries = quantity.Unbounded
+	c.RequestTimeout = 10 * time.Second
+	c.RequestOverhead = franzGoRequestTimeoutOverhead
+	c.RetryBackoff = 250 * time.Millisecond
+	c.RetryBackoffMax = franzGoBackoffMax
+	c.ReconnectBackoff = c.RetryBackoff
+	c.ReconnectBackoffMax = c.RetryBackoffMax
 	c.MetadataMinAge = 5 * time.Second
 	c.CompressionRatio = assumedCompressionRatio(FranzGoDefault("compression.type"))
-	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
+	c.ConnectTimeout = franzGoDialTimeout
+	c.ConnectTimeoutMax = franzGoDialTimeout
 	c.SendBuffer = AutotunedBuffer // Only a custom Dialer sets a size.
 	c.TransactionTimeout = 40 * time.Second
 }
 
 // applyFranzGoDefaults sets the consumer defaults in which franz-go differs from the Java client.
 func (c *ConsumerConfig) applyFranzGoDefaults() {
-	c.MaxPollInterval, c.RebalanceTimeout, c.MaxPollRecords = quantity.Forever, time.Minute, quantity.Unbounded
-	c.FetchMaxWait, c.RequestTimeout = 5*time.Second, franzGoRequestTimeoutOverhead
+	c.MaxPollInterval = quantity.Forever
+	c.RebalanceTimeout = time.Minute
+	c.MaxPollRecords = quantity.Unbounded
+	c.FetchMaxWait = 5 * time.Second
+	c.RequestTimeout = franzGoRequestTimeoutOverhead
 	c.ReceiveBuffer = AutotunedBuffer
-	c.ResetEarliest, c.ResetRewind = true, time.Minute
-	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
+	c.ResetEarliest = true
+	c.ResetRewind = time.Minute
+	c.RetryBackoff = 250 * time.Millisecond
+	c.RetryBackoffMax = franzGoBackoffMax
 	c.MetadataMinAge = 5 * time.Second
-	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
+	c.ConnectTimeout = franzGoDialTimeout
+	c.ConnectTimeoutMax = franzGoDialTimeout
 }
 
 func franzGoProducerRules(c *ProducerConfig) []SettingRule {
@@ -246,7 +261,8 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 	}
 	c.ConnectTimeoutMax = c.ConnectTimeout
 	c.RetryBackoffMax = max(franzGoBackoffMax, c.RetryBackoff)
-	c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoffMax
+	c.ReconnectBackoff = c.RetryBackoff
+	c.ReconnectBackoffMax = c.RetryBackoffMax
 	return append(problems, checkMetadataAgeConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
 }
 

@@ -264,8 +264,14 @@ func TestTopicDefaultsFollowSynonymPrecedence(t *testing.T) {
 		{makeSettings("log.retention.hours: 24", "log.retention.ms: 5"), func(c *TopicConfig) { c.RetentionTime = 5 * time.Millisecond }},
 		{makeSettings("log.retention.ms: -1", "log.retention.minutes: 3"), func(c *TopicConfig) { c.RetentionTime = quantity.Forever }},
 		{makeSettings("log.roll.ms: 7", "log.roll.hours: 1"), func(c *TopicConfig) { c.SegmentTime = 7 * time.Millisecond }},
-		{makeSettings("log.flush.interval.messages: 1", "min.insync.replicas: 2"), func(c *TopicConfig) { c.FlushMessages, c.MinInsyncReplicas = 1, 2 }},
-		{makeSettings("log.segment.bytes: 2097152", "log.retention.bytes: 10"), func(c *TopicConfig) { c.SegmentBytes, c.RetentionBytes = 2*unit.MiB, 10 }},
+		{makeSettings("log.flush.interval.messages: 1", "min.insync.replicas: 2"), func(c *TopicConfig) {
+			c.FlushMessages = 1
+			c.MinInsyncReplicas = 2
+		}},
+		{makeSettings("log.segment.bytes: 2097152", "log.retention.bytes: 10"), func(c *TopicConfig) {
+			c.SegmentBytes = 2 * unit.MiB
+			c.RetentionBytes = 10
+		}},
 		{makeSettings("min.insync.replicas: x", "log.segment.bytes: 1"), func(*TopicConfig) {}},
 	} {
 		want := DefaultTopicConfig()
@@ -365,9 +371,17 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 		"record_delivery_timeout: 2 min", "retry_backoff: 10 s", "max_buffered_records: 7", "max_buffered_bytes: 1 MiB"))
 	checkNoProblems(t, problems)
 	want := DefaultProducerConfig(FranzGo)
-	want.Acks, want.Idempotence, want.MaxInFlight = AcksNone, false, 1
-	want.RequestTimeout, want.DeliveryTimeout, want.BufferRecords, want.BufferMemory = 30*time.Second, 2*time.Minute, 7, int64(unit.MiB)
-	want.RetryBackoff, want.RetryBackoffMax, want.ReconnectBackoff, want.ReconnectBackoffMax = 10*time.Second, 10*time.Second, 10*time.Second, 10*time.Second
+	want.Acks = AcksNone
+	want.Idempotence = false
+	want.MaxInFlight = 1
+	want.RequestTimeout = 30 * time.Second
+	want.DeliveryTimeout = 2 * time.Minute
+	want.BufferRecords = 7
+	want.BufferMemory = int64(unit.MiB)
+	want.RetryBackoff = 10 * time.Second
+	want.RetryBackoffMax = 10 * time.Second
+	want.ReconnectBackoff = 10 * time.Second
+	want.ReconnectBackoffMax = 10 * time.Second
 	if c != want {
 		t.Errorf("options: %+v\nwant %+v", c, want)
 	}

@@ -37,7 +37,8 @@ type groupSupport struct {
 }
 
 func (l ClientLibrary) groupSupport() groupSupport {
-	eager, classic := []RebalanceProtocol{Eager}, []RebalanceProtocol{Eager, Cooperative}
+	eager := []RebalanceProtocol{Eager}
+	classic := []RebalanceProtocol{Eager, Cooperative}
 	switch l {
 	case FranzGo:
 		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor, extendsFetchTimeout: true}
@@ -76,7 +77,9 @@ func (l ClientLibrary) HasMaxPollRecords() bool { return !l.groupSupport().lacks
 
 // setFieldsWithoutPoll sets the fields of a library that delivers single records and has no poll loop.
 func (c *ConsumerConfig) setFieldsWithoutPoll() {
-	c.MaxPollInterval, c.RebalanceTimeout, c.ReceiveBuffer = quantity.Forever, c.Library.RebalanceTimeout, AutotunedBuffer
+	c.MaxPollInterval = quantity.Forever
+	c.RebalanceTimeout = c.Library.RebalanceTimeout
+	c.ReceiveBuffer = AutotunedBuffer
 	c.MaxPollRecords = 1
 }
 
@@ -109,7 +112,8 @@ func saramaConsumer() *libraryTable[ConsumerConfig] {
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
 			c.setFieldsWithoutPoll()
-			c.RetryBackoffMax, c.AutoCommitInterval = c.RetryBackoff, max(c.AutoCommitInterval, time.Millisecond)
+			c.RetryBackoffMax = c.RetryBackoff
+			c.AutoCommitInterval = max(c.AutoCommitInterval, time.Millisecond)
 		},
 	}
 }
@@ -153,7 +157,8 @@ func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
 			c.FetchMaxBytes = math.MaxInt32 // Each partition has its own requests.
 			c.RequestTimeout = kafkaGoCoordinatorTimeout + c.HeartbeatInterval
 			c.Library.AutoOffsetStore = true // ReadMessage commits a record before it returns it.
-			c.Library.CommitsEachCall, c.Library.DefersCommits = c.AutoCommitInterval == 0, c.AutoCommitInterval > 0
+			c.Library.CommitsEachCall = c.AutoCommitInterval == 0
+			c.Library.DefersCommits = c.AutoCommitInterval > 0
 		},
 	}
 }
@@ -194,7 +199,8 @@ func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
 			// restarts after one more backoff (runner.js, index.js).
 			c.Library.JoinBackoff = 0
 			for n, backoff := int64(0), c.RetryBackoff; n <= min(c.Library.FetchRetries, maxCountedRetries); n++ {
-				c.Library.JoinBackoff, backoff = c.Library.JoinBackoff+backoff, min(2*backoff, c.RetryBackoffMax)
+				c.Library.JoinBackoff += backoff
+				backoff = min(2*backoff, c.RetryBackoffMax)
 			}
 		},
 	}
@@ -238,7 +244,8 @@ func kafkaPythonConsumer() *libraryTable[ConsumerConfig] {
 		}),
 		derive: func(c *ConsumerConfig, settings []Setting) {
 			setUnlessExplicit(settings, "reconnect.backoff.max.ms", &c.ReconnectBackoffMax, kafkaPythonMaxReconnectBackoff)
-			c.RetryBackoffMax, c.ReceiveBuffer = c.RetryBackoff, AutotunedBuffer
+			c.RetryBackoffMax = c.RetryBackoff
+			c.ReceiveBuffer = AutotunedBuffer
 		},
 		earlier: []earlierDefaults{
 			{before: LibraryVersion{2, 1}, settings: "reconnect.backoff.max.ms=1000"},
@@ -262,10 +269,15 @@ func aiokafkaConsumer() *libraryTable[ConsumerConfig] {
 		},
 		derive: func(c *ConsumerConfig, settings []Setting) {
 			setUnlessExplicit(settings, "rebalance_timeout_ms", &c.Library.RebalanceTimeout, c.SessionTimeout)
-			c.RebalanceTimeout, c.RetryBackoffMax, c.ReceiveBuffer = c.Library.RebalanceTimeout, c.RetryBackoff, AutotunedBuffer
-			c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoff
-			c.ConnectTimeout, c.ConnectTimeoutMax = max(c.RequestTimeout, time.Millisecond), max(c.RequestTimeout, time.Millisecond)
-			c.AutoCommitInterval, c.Library.AutoOffsetStore = max(c.AutoCommitInterval, time.Millisecond), true
+			c.RebalanceTimeout = c.Library.RebalanceTimeout
+			c.RetryBackoffMax = c.RetryBackoff
+			c.ReceiveBuffer = AutotunedBuffer
+			c.ReconnectBackoff = c.RetryBackoff
+			c.ReconnectBackoffMax = c.RetryBackoff
+			c.ConnectTimeout = max(c.RequestTimeout, time.Millisecond)
+			c.ConnectTimeoutMax = max(c.RequestTimeout, time.Millisecond)
+			c.AutoCommitInterval = max(c.AutoCommitInterval, time.Millisecond)
+			c.Library.AutoOffsetStore = true
 		},
 	}
 }

@@ -237,7 +237,8 @@ func pythonAssignors() map[string]string {
 }
 
 func kafkaPythonDialect() dialect {
-	assignors, transactions := pythonAssignors(), LibraryVersion{2, 2}
+	assignors := pythonAssignors()
+	transactions := LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
 	return dialect{displayName: "kafka-python", newestMajor: 3, caveats: kafkaPythonCaveats, assignors: assignors, lifetimes: []settingLifetime{
 		{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},

@@ -40,14 +40,16 @@ func evaluateProduct(text string) (result string, ok bool) {
 	if !strings.ContainsAny(text, "*<e_") {
 		return "", false
 	}
-	product, isDuration := 1.0, false
+	product := 1.0
+	isDuration := false
 	for factor := range strings.SplitSeq(strings.NewReplacer(" ", "", "_", "").Replace(text), "*") {
 		base, shift, hasShift := strings.Cut(factor, "<<")
 		v, err := strconv.ParseFloat(base, 64)
 		bits, shiftErr := strconv.Atoi(shift)
 		switch unit := goTimeUnit(factor); {
 		case unit > 0 && !isDuration:
-			product, isDuration = product*float64(unit), true
+			product = product * float64(unit)
+			isDuration = true
 		case err != nil || hasShift && shiftErr != nil:
 			return "", false
 		default:

@@ -31,8 +31,11 @@ func (c *ProducerConfig) KeyHash() KeyHash {
 // setSharedLibraryFields sets what the libraries with their own names have in common: no limit on buffered
 // records, no adaptive partitioner, and socket buffers that the kernel sizes.
 func (c *ProducerConfig) setSharedLibraryFields() {
-	c.BufferMemory, c.AdaptivePartitioner, c.SendBuffer = quantity.Unbounded, false, AutotunedBuffer
-	c.ConnectTimeoutMax, c.MetadataMinAge = c.ConnectTimeout, 0
+	c.BufferMemory = quantity.Unbounded
+	c.AdaptivePartitioner = false
+	c.SendBuffer = AutotunedBuffer
+	c.ConnectTimeoutMax = c.ConnectTimeout
+	c.MetadataMinAge = 0
 	c.BatchSize = max(1, c.BatchSize)
 }
 
@@ -66,8 +69,11 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
 			c.setSharedLibraryFields()
-			c.DeliveryTimeout, c.MaxBlock, c.RetryBackoffMax = quantity.Forever, quantity.Forever, c.RetryBackoff
-			c.RequestOverhead, c.Library.KeyHash = c.Library.ResponseTimeout-c.RequestTimeout, FNV1a
+			c.DeliveryTimeout = quantity.Forever
+			c.MaxBlock = quantity.Forever
+			c.RetryBackoffMax = c.RetryBackoff
+			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
+			c.Library.KeyHash = FNV1a
 			c.MetadataMaxAge = cmp.Or(c.MetadataMaxAge, quantity.Forever) // Zero disables the refresh.
 		},
 		check: func(c *ProducerConfig, l *conflictList) {
@@ -100,7 +106,8 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
 					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin"},
 					func(i int) {
-						c.Library.KeyHash, c.Library.IgnoresKeys = KeyHash(i), KeyHash(i) == NoKeyHash
+						c.Library.KeyHash = KeyHash(i)
+						c.Library.IgnoresKeys = KeyHash(i) == NoKeyHash
 						if c.Library.IgnoresKeys {
 							c.Library.KeyHash = FNV1a // Scenario hashes include this value.
 						}
@@ -112,10 +119,15 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 		derive: func(c *ProducerConfig, _ []Setting) {
 			c.ConnectTimeout = min(c.ConnectTimeout, kafkaGoMaxDialTime)
 			c.setSharedLibraryFields()
-			c.Idempotence, c.DeliveryTimeout, c.MaxBlock, c.MaxRequestSize = false, quantity.Forever, quantity.Forever, c.BatchSize
-			c.Linger, c.MetadataMaxAge = cmp.Or(c.Linger, time.Second), cmp.Or(c.MetadataMaxAge, 6*time.Second) // Zero selects the default.
-			c.MaxInFlight = 1                                                                                   // Each request has its own connection.
-			c.RequestTimeout = c.Library.ResponseTimeout / 2                                                    // Client.timeoutMs in client.go
+			c.Idempotence = false
+			c.DeliveryTimeout = quantity.Forever
+			c.MaxBlock = quantity.Forever
+			c.MaxRequestSize = c.BatchSize
+			// Zero selects the default.
+			c.Linger = cmp.Or(c.Linger, time.Second)
+			c.MetadataMaxAge = cmp.Or(c.MetadataMaxAge, 6*time.Second)
+			c.MaxInFlight = 1                                // Each request has its own connection.
+			c.RequestTimeout = c.Library.ResponseTimeout / 2 // Client.timeoutMs in client.go
 			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
 		},
 	}
@@ -145,9 +157,14 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
 			c.setSharedLibraryFields()
-			c.Library.MetadataRetries, c.Library.MetadataBackoff = c.Retries, c.RetryBackoff
-			c.Linger, c.Library.BatchRecords, c.MaxRequestSize = 0, 1, 100*unit.MiB
-			c.DeliveryTimeout, c.MaxBlock, c.RequestOverhead = quantity.Forever, quantity.Forever, c.Library.ResponseTimeout-c.RequestTimeout
+			c.Library.MetadataRetries = c.Retries
+			c.Library.MetadataBackoff = c.RetryBackoff
+			c.Linger = 0
+			c.Library.BatchRecords = 1
+			c.MaxRequestSize = 100 * unit.MiB
+			c.DeliveryTimeout = quantity.Forever
+			c.MaxBlock = quantity.Forever
+			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
 			// Kafka.producer always passes a retry option, so the unlimited default of an idempotent producer never applies.
 			c.Idempotence = c.Idempotence || c.Transactional
 			if c.Idempotence {
@@ -197,7 +214,10 @@ func kafkaPythonProducer() *libraryTable[ProducerConfig] {
 		derive: func(c *ProducerConfig, settings []Setting) {
 			buffer := c.BufferMemory
 			c.setSharedLibraryFields()
-			c.BufferMemory, c.RetryBackoffMax, c.MetadataMinAge, c.ConnectTimeoutMax = buffer, c.RetryBackoff, c.RetryBackoff, 30*time.Second
+			c.BufferMemory = buffer
+			c.RetryBackoffMax = c.RetryBackoff
+			c.MetadataMinAge = c.RetryBackoff
+			c.ConnectTimeoutMax = 30 * time.Second
 			if timeout, _ := FindSetting(settings, "delivery.timeout.ms"); timeout.DefaultSource != "" {
 				c.DeliveryTimeout = c.RequestTimeout // Before 2.2, a queued batch expired after request_timeout_ms.
 			}
@@ -228,7 +248,10 @@ func aiokafkaProducer() *libraryTable[ProducerConfig] {
 		derive: func(c *ProducerConfig, settings []Setting) {
 			c.ConnectTimeout = c.RequestTimeout
 			c.setSharedLibraryFields()
-			c.MaxInFlight, c.RetryBackoffMax, c.MaxBlock, c.DeliveryTimeout = 1, c.RetryBackoff, c.RequestTimeout, c.RequestTimeout
+			c.MaxInFlight = 1
+			c.RetryBackoffMax = c.RetryBackoff
+			c.MaxBlock = c.RequestTimeout
+			c.DeliveryTimeout = c.RequestTimeout
 			c.Idempotence = c.Idempotence || c.Transactional
 			if c.Idempotence {
 				setUnlessExplicit(settings, "acks", &c.Acks, AcksAll)

@@ -128,7 +128,8 @@ func attemptCount() valueSyntax {
 
 // bindGoDuration binds a setting that is written as a time.Duration, or in milliseconds.
 func bindGoDuration(field *time.Duration) Binding {
-	millis, syntax := bindMillis(intRangeAtLeast(1), field), goDuration()
+	millis := bindMillis(intRangeAtLeast(1), field)
+	syntax := goDuration()
 	return Binding{
 		Set: func(text string) error {
 			if millis.Set(syntax.toKafka(text)) != nil {

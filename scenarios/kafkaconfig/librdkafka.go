@@ -55,7 +55,8 @@ const (
 )
 
 func librdkafkaProducerRules(c *ProducerConfig) []SettingRule {
-	java, own := ruleTemplates(ProducerSettingRules(c)), &c.Librdkafka
+	java := ruleTemplates(ProducerSettingRules(c))
+	own := &c.Librdkafka
 	return sortRules(slices.Concat(java.adaptConnectionRules(&c.MetadataMaxAge), QuotaSettingRules(&c.Quota), []SettingRule{
 		java.withDefault("acks", "all"),
 		java.withDefault("compression.type", "none"),
@@ -80,10 +81,12 @@ func librdkafkaProducerRules(c *ProducerConfig) []SettingRule {
 }
 
 func librdkafkaConsumerRules(protocol RebalanceProtocol, c *ConsumerConfig) []SettingRule {
-	java, own := ruleTemplates(ConsumerSettingRules(protocol, c)), &c.Librdkafka
+	java := ruleTemplates(ConsumerSettingRules(protocol, c))
+	own := &c.Librdkafka
 	reset := java.withDefault("auto.offset.reset", "latest")
 	reset.Binding = bindEnum([]string{"earliest", "smallest", "beginning", "error", "latest", "largest", "end"}, func(i int) {
-		c.ResetEarliest, c.ResetNone = i < 3, i == 3
+		c.ResetEarliest = i < 3
+		c.ResetNone = i == 3
 	})
 	return sortRules(slices.Concat(java.adaptConnectionRules(&c.MetadataMaxAge), QuotaSettingRules(&c.Quota), []SettingRule{
 		reset,
@@ -186,7 +189,8 @@ func bindFractionalMillis(most float64, field *time.Duration) Binding {
 
 func (c *ProducerConfig) applyLibrdkafkaDefaults() {
 	applyDefaults(librdkafkaProducerRules(c))
-	c.MaxBlock, c.AdaptivePartitioner = 0, false
+	c.MaxBlock = 0
+	c.AdaptivePartitioner = false
 	finalizeLibrdkafkaProducerConfig(c, nil, nil)
 }
 
@@ -222,7 +226,8 @@ func setUnlessExplicit[T any](settings []Setting, name string, field *T, value T
 
 func finalizeLibrdkafkaProducerConfig(c *ProducerConfig, settings, _ []Setting) []diag.Problem {
 	const inFlight, margin = "max.in.flight.requests.per.connection", 100 * time.Millisecond
-	l, own := conflictList{library: Librdkafka.Name(), settings: settings}, &c.Librdkafka
+	l := conflictList{library: Librdkafka.Name(), settings: settings}
+	own := &c.Librdkafka
 	if c.Transactional {
 		setUnlessExplicit(settings, "enable.idempotence", &c.Idempotence, true)
 		setUnlessExplicit(settings, "socket.timeout.ms", &own.SocketTimeout, c.TransactionTimeout-margin)
@@ -244,7 +249,8 @@ func finalizeLibrdkafkaProducerConfig(c *ProducerConfig, settings, _ []Setting) 
 	c.BatchSize = min(c.BatchSize, c.MaxRequestSize)
 	c.RequestOverhead = min(own.SocketTimeout, c.DeliveryTimeout) - c.RequestTimeout
 	c.RetryBackoff = min(c.RetryBackoff, c.RetryBackoffMax)
-	c.MetadataMinAge, c.ConnectTimeoutMax = c.RetryBackoff, c.ConnectTimeout
+	c.MetadataMinAge = c.RetryBackoff
+	c.ConnectTimeoutMax = c.ConnectTimeout
 	return l.problems
 }
 
@@ -266,7 +272,9 @@ func finalizeLibrdkafkaConsumerConfig(c *ConsumerConfig, protocol RebalanceProto
 	}
 	setUnlessExplicit(settings, "fetch.max.bytes", &c.FetchMaxBytes, max(min(c.FetchMaxBytes, unit.Bytes(c.Librdkafka.QueueBytes/1000)*unit.KiB), defaultLibrdkafkaMessageMaxBytes))
 	c.RetryBackoff = min(c.RetryBackoff, c.RetryBackoffMax)
-	c.RebalanceTimeout, c.MetadataMinAge, c.ConnectTimeoutMax = c.MaxPollInterval, c.RetryBackoff, c.ConnectTimeout
+	c.RebalanceTimeout = c.MaxPollInterval
+	c.MetadataMinAge = c.RetryBackoff
+	c.ConnectTimeoutMax = c.ConnectTimeout
 	return l.problems
 }
 

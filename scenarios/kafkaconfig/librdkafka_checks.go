@@ -22,7 +22,8 @@ func CheckLibrdkafkaConsumer(c *ConsumerConfig, protocol RebalanceProtocol, sett
 	l := conflictList{library: Librdkafka.Name(), settings: settings}
 	messageMax, isKnown := l.number("message.max.bytes")
 	if !HasSetting(settings, "message.max.bytes") {
-		messageMax, isKnown = defaultLibrdkafkaMessageMaxBytes, true
+		messageMax = defaultLibrdkafkaMessageMaxBytes
+		isKnown = true
 	}
 	fetchBytes := int64(c.FetchMaxBytes)
 	if HasSetting(settings, fetchMax) {

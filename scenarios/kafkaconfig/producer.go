@@ -87,7 +87,8 @@ func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 }
 
 func bindAcks(field *Acks) Binding {
-	words, values := []string{"0", "1", "all", "-1"}, []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}
+	words := []string{"0", "1", "all", "-1"}
+	values := []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}
 	b := bindEnum(words, func(i int) { *field = values[i] })
 	b.Get = func() string { return words[max(0, slices.Index(values, *field))] }
 	return b

@@ -49,7 +49,8 @@ const boundedShareSettingCount = 6
 // boundedShareSettings has the defaults and ranges of ShareGroupConfig and GroupCoordinatorConfig
 // in Kafka 4.3.
 func boundedShareSettings(c *ShareConfig, heartbeat, session *time.Duration) [boundedShareSettingCount]boundedShareSetting {
-	positive, nonNegative := intRangeAtLeast(1), intRangeAtLeast(0)
+	positive := intRangeAtLeast(1)
+	nonNegative := intRangeAtLeast(0)
 	return [...]boundedShareSetting{
 		{"assignment.interval.ms", "1000", "0", "15000", "minimum time between two assignments", bindMillis(nonNegative, &c.AssignmentInterval), nonNegative, nonNegative},
 		{"delivery.count.limit", "5", "2", "10", "number of deliveries after which an unacknowledged record is archived", BindInt(IntRange{2, 25}, &c.DeliveryLimit), IntRange{2, 5}, IntRange{5, 25}},
@@ -152,7 +153,9 @@ func DefaultShareConfig() ShareConfig { return defaultConfig(brokerShareSettingR
 // ApplyShareSettings gives a share group the cluster's defaults and then its own settings. It
 // returns a problem for each value outside the cluster's limits (GroupConfig.validateValues).
 func (c *ConsumerConfig) ApplyShareSettings(broker *BrokerShareConfig, settings []Setting) []diag.Problem {
-	c.Share, c.HeartbeatInterval, c.SessionTimeout = broker.Defaults, broker.HeartbeatInterval, broker.SessionTimeout
+	c.Share = broker.Defaults
+	c.HeartbeatInterval = broker.HeartbeatInterval
+	c.SessionTimeout = broker.SessionTimeout
 	problems := applySettings(ConsumerScope, settings, shareSettingRules(c))
 	for i, s := range boundedShareSettings(&c.Share, &c.HeartbeatInterval, &c.SessionTimeout) {
 		least, most := broker.Limits[i][0], broker.Limits[i][1]

@@ -64,7 +64,8 @@ func completeSettingName(name string, known []string) (best []string) {
 		switch cost, ok := completionCost(words, strings.FieldsFunc(candidate, isSettingSeparator), hasTimeUnit); {
 		case !ok || slices.Contains(best, candidate):
 		case len(best) == 0 || cost < lowest:
-			best, lowest = []string{candidate}, cost
+			best = []string{candidate}
+			lowest = cost
 		case cost == lowest:
 			best = append(best, candidate)
 		}

@@ -43,7 +43,8 @@ func (c *TopicConfig) IsTiered() bool { return c.Tiered.Enabled && !c.Tiered.Cop
 // LocalRetention returns the limits on the age and size of the log on a broker's disk. They equal the
 // total retention unless a tiered topic sets its own (LogConfig.localRetentionMs, localRetentionBytes).
 func (c *TopicConfig) LocalRetention() (age time.Duration, bytes int64) {
-	age, bytes = c.RetentionTime, c.RetentionBytes
+	age = c.RetentionTime
+	bytes = c.RetentionBytes
 	if c.IsTiered() && c.Tiered.LocalRetentionTime >= 0 {
 		age = c.Tiered.LocalRetentionTime
 	}

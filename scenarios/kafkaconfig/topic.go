@@ -147,7 +147,8 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []SettingRule {
 	for _, s := range settings {
 		overridden = append(overridden, LowerPrecedenceSynonyms(s.Name)...)
 	}
-	used, discarded := TopicSettingRules(c), TopicSettingRules(new(TopicConfig))
+	used := TopicSettingRules(c)
+	discarded := TopicSettingRules(new(TopicConfig))
 	for _, s := range configSynonyms() {
 		candidates := used
 		if slices.Contains(overridden, s.brokerSetting) {

@@ -22,7 +22,8 @@ func NewLimiter[B BrokerID](limit int) *Limiter[B] {
 // Add queues the move of a partition. Both lists have the preferred leader first.
 func (l *Limiter[B]) Add(partition int, oldReplicas, newReplicas []B) {
 	added := slices.DeleteFunc(slices.Clone(newReplicas), func(b B) bool { return slices.Contains(oldReplicas, b) })
-	l.brokersByPartition[partition], l.waiting = append(added, oldReplicas[0]), append(l.waiting, partition)
+	l.brokersByPartition[partition] = append(added, oldReplicas[0])
+	l.waiting = append(l.waiting, partition)
 }
 
 // Start takes the moves that can start now from the queue and returns their partitions. As in Cruise

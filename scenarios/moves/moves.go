@@ -102,7 +102,8 @@ func (p *planner[B]) pickLeaders(previous, next [][]B) {
 		leader := slices.MinFunc(replicas, func(a, b B) int {
 			return cmp.Or(topicLeaders[a]-topicLeaders[b], p.leaderCountByBroker[a]-p.leaderCountByBroker[b])
 		})
-		replicas[slices.Index(replicas, leader)], replicas[0] = replicas[0], leader
+		replicas[slices.Index(replicas, leader)] = replicas[0]
+		replicas[0] = leader
 		topicLeaders[leader]++
 		p.leaderCountByBroker[leader]++
 	}
@@ -112,7 +113,8 @@ func (p *planner[B]) pickLeaders(previous, next [][]B) {
 // number of the topic's replicas to a broker with fewer. It takes the replica from the most loaded
 // such broker, and reports whether it moved one.
 func (p *planner[B]) moveOneReplicaForBalance(replicas []B, mean float64) (moved bool) {
-	at, to := -1, B(0)
+	at := -1
+	to := B(0)
 	for i, from := range replicas {
 		b := p.pickDestination(replicas, i, p.BrokersToFill)
 		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) || float64(p.topicReplicaCountByBroker[from]) <= mean || float64(p.topicReplicaCountByBroker[b]) >= mean {
@@ -120,7 +122,8 @@ func (p *planner[B]) moveOneReplicaForBalance(replicas []B, mean float64) (moved
 		}
 		improvesBalance := p.topicReplicaCountByBroker[from]-p.topicReplicaCountByBroker[b] > 1 || p.replicaCountByBroker[from]-p.replicaCountByBroker[b] > 1
 		if improvesBalance && (at < 0 || p.hasMoreReplicas(from, replicas[at])) {
-			at, to = i, b
+			at = i
+			to = b
 		}
 	}
 	if at >= 0 {
@@ -141,7 +144,8 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 		}
 		n := p.replicasInSameRack(replicas, i, b)
 		if n < fewestInRack || n == fewestInRack && p.hasMoreReplicas(best, b) {
-			best, fewestInRack = b, n
+			best = b
+			fewestInRack = n
 		}
 	}
 	return best

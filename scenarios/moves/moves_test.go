@@ -32,11 +32,14 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 		"one less":           {ReassignmentRequest{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
 		"where they are":     {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
 	} {
-		assignments, topics := placeRoundRobin(36, 3, c.initialBrokers), make([]int, 36)
+		assignments := placeRoundRobin(36, 3, c.initialBrokers)
+		topics := make([]int, 36)
 		for p := 0; c.oneTopicPerPartition && p < len(topics); p++ {
 			topics[p] = p
 		}
-		replicaCounts, leaderCounts, moved := make([]int, 10), make([]int, 10), 0
+		replicaCounts := make([]int, 10)
+		leaderCounts := make([]int, 10)
+		moved := 0
 		for p, to := range PlanReassignment(assignments, topics, c.request) {
 			if to == nil {
 				to = assignments[p]
@@ -73,7 +76,8 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 // replicas, so no partition has to move twice, and each should lead a twelfth of each topic.
 func TestAddedBrokersReceiveDifferentPartitions(t *testing.T) {
 	t.Parallel()
-	assignments, topics := placeRoundRobin(72, 3, 9), slices.Concat(make([]int, 36), slices.Repeat([]int{1}, 36))
+	assignments := placeRoundRobin(72, 3, 9)
+	topics := slices.Concat(make([]int, 36), slices.Repeat([]int{1}, 36))
 	request := ReassignmentRequest{slices.Repeat([]string{"a", "b", "c"}, 4), []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, []int{10, 11, 12}}
 	var leaderCounts [2][13]int
 	for p, to := range PlanReassignment(assignments, topics, request) {

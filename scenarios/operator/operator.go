@@ -127,7 +127,8 @@ func newEntry(now time.Duration, goal string, s *ClusterState, action Action, st
 	problems := s.describeProblems()
 	facts := EntryFacts{Step: OtherStep, IsHealthy: problems == ""}
 	if action.Kind == ReplaceBroker {
-		facts.Step, facts.ReplacedBroker = Replacement, action.TargetID
+		facts.Step = Replacement
+		facts.ReplacedBroker = action.TargetID
 	} else if step == idleMessage {
 		facts.Step = Idle
 	}
@@ -180,7 +181,9 @@ func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
 		o.Log = append(o.Log, newEntry(now, goal, s, action, step))
 	}
 	if action.Kind == FinishRollingRestart {
-		o.rollingRestarts, o.restartingBrokerIndex, o.strimziRoller = o.rollingRestarts[1:], 0, kafkaRoller{}
+		o.rollingRestarts = o.rollingRestarts[1:]
+		o.restartingBrokerIndex = 0
+		o.strimziRoller = kafkaRoller{}
 	}
 	return action
 }
@@ -247,12 +250,15 @@ func (o *Operator) continueRestart(now time.Duration, s *ClusterState) (Action, 
 	b := r.BrokerIDs[o.restartingBrokerIndex]
 	state := s.BrokerStates[b-1]
 	if o.restartPhase == phaseBrokerStopping && state == Down {
-		o.restartPhase, o.waitUntil = phaseBrokerDown, now+r.Downtime
+		o.restartPhase = phaseBrokerDown
+		o.waitUntil = now + r.Downtime
 	}
 	step := fmt.Sprintf("restart broker %d", b)
 	switch {
 	case state == Serving || state == Removed:
-		o.restartPhase, o.restartingBrokerIndex, o.waitUntil = phaseNoRestart, o.restartingBrokerIndex+1, now+max(r.PauseBetweenBrokers, o.config.Pause)
+		o.restartPhase = phaseNoRestart
+		o.restartingBrokerIndex++
+		o.waitUntil = now + max(r.PauseBetweenBrokers, o.config.Pause)
 		return Action{}, ""
 	case o.restartPhase == phaseBrokerDown && now >= o.waitUntil:
 		o.restartPhase = phaseBrokerStarting

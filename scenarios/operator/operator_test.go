@@ -16,7 +16,8 @@ import (
 // listed in downBrokers are down from the start and do not recover by themselves.
 func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, downBrokers ...int) (steps []string, last Entry) {
 	const never = time.Duration(math.MaxInt64 / 2)
-	o, servingFrom := New(config, 3), []time.Duration{-time.Hour, -time.Hour, -time.Hour}
+	o := New(config, 3)
+	servingFrom := []time.Duration{-time.Hour, -time.Hour, -time.Hour}
 	for _, b := range downBrokers {
 		servingFrom[b-1] = never
 	}
@@ -33,7 +34,8 @@ func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, do
 				s.BrokerStates[b] = Unready
 			}
 			if now < at+20*time.Second {
-				s.UnderReplicatedPartitions, s.IsReplacementCatchingUp = 1, s.IsReplacementCatchingUp || now >= at
+				s.UnderReplicatedPartitions = 1
+				s.IsReplacementCatchingUp = s.IsReplacementCatchingUp || now >= at
 			}
 		}
 		if hasOfflinePartition {
@@ -41,11 +43,13 @@ func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, do
 		}
 		switch a := o.Reconcile(now, s); a.Kind {
 		case StopBroker:
-			servingFrom[a.TargetID-1], steps = never, append(steps, fmt.Sprint(now, " stop ", a.TargetID))
+			servingFrom[a.TargetID-1] = never
+			steps = append(steps, fmt.Sprint(now, " stop ", a.TargetID))
 		case StartBroker:
 			servingFrom[a.TargetID-1] = now + 10*time.Second
 		case ReplaceBroker:
-			servingFrom[a.TargetID-1], steps = now+10*time.Second, append(steps, fmt.Sprint(now, " replace ", a.TargetID))
+			servingFrom[a.TargetID-1] = now + 10*time.Second
+			steps = append(steps, fmt.Sprint(now, " replace ", a.TargetID))
 		case FinishRollingRestart:
 			steps = append(steps, fmt.Sprint(now, " done"))
 		case Wait, ElectLeaders:

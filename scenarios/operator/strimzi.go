@@ -52,7 +52,8 @@ type kafkaRoller struct {
 func (r *kafkaRoller) startReconciliation(now time.Duration, s *ClusterState, brokers []int) {
 	*r = kafkaRoller{isReconciling: true, reconciliationStartAt: now}
 	for _, b := range brokers {
-		p, list := queuedPod{brokerID: b, isController: slices.Contains(s.ControllerVoterIDs, b), nextAttemptAt: now}, &r.deferredBrokerPods
+		p := queuedPod{brokerID: b, isController: slices.Contains(s.ControllerVoterIDs, b), nextAttemptAt: now}
+		list := &r.deferredBrokerPods
 		if p.isController {
 			list = &r.podQueue
 		}
@@ -72,17 +73,20 @@ func (r *kafkaRoller) nextBrokerToStop(now time.Duration, s *ClusterState, broke
 	}
 	for {
 		if len(r.podQueue) == 0 {
-			r.podQueue, r.deferredBrokerPods = r.deferredBrokerPods, nil
+			r.podQueue = r.deferredBrokerPods
+			r.deferredBrokerPods = nil
 		}
 		if len(r.podQueue) == 0 || r.podQueue[0].nextAttemptAt > now {
 			return 0, r.lastBlockingReason
 		}
 		p := r.podQueue[0]
-		state, needsRestart := s.BrokerStates[p.brokerID-1], slices.Contains(pending, p.brokerID)
+		state := s.BrokerStates[p.brokerID-1]
+		needsRestart := slices.Contains(pending, p.brokerID)
 		if state != Serving && state != Removed && (r.shouldWaitForReadiness(now) || !needsRestart) {
 			return 0, waitForBrokerMessage(p.brokerID)
 		}
-		r.podQueue, r.isAwaitingReadiness = r.podQueue[1:], false
+		r.podQueue = r.podQueue[1:]
+		r.isAwaitingReadiness = false
 		if state == Removed || !needsRestart {
 			continue
 		}
@@ -111,7 +115,8 @@ func (r *kafkaRoller) startReconciliationIfDue(now time.Duration, s *ClusterStat
 // call starts the readiness timeout.
 func (r *kafkaRoller) shouldWaitForReadiness(now time.Duration) bool {
 	if !r.isAwaitingReadiness {
-		r.isAwaitingReadiness, r.readinessDeadline = true, now+readinessTimeout
+		r.isAwaitingReadiness = true
+		r.readinessDeadline = now + readinessTimeout
 	}
 	return now < r.readinessDeadline
 }

@@ -50,7 +50,8 @@ func (c fakeStrimziCluster) runRollingRestart() (steps []string) {
 			}
 		}
 		if a := o.Reconcile(now, s); a.Kind == StopBroker {
-			c.downUntilByBroker[a.TargetID-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.TargetID, " at ", now))
+			c.downUntilByBroker[a.TargetID-1] = now + 10*time.Second
+			steps = append(steps, fmt.Sprint(a.TargetID, " at ", now))
 		}
 	}
 	return steps

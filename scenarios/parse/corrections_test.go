@@ -158,7 +158,8 @@ func TestLibrdkafkaAdjustsDefaultsInsteadOfRejectingThem(t *testing.T) {
 func TestLibrdkafkaConsumerGroupIgnoresMaxPollRecords(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	with, without := mustParseEdited(t, inGroup("client: librdkafka, config: {max.poll.records: 50}")), mustParseEdited(t, inGroup("client: librdkafka"))
+	with := mustParseEdited(t, inGroup("client: librdkafka, config: {max.poll.records: 50}"))
+	without := mustParseEdited(t, inGroup("client: librdkafka"))
 	if with.Groups[0].Config != without.Groups[0].Config {
 		t.Errorf("got %+v, want %+v", with.Groups[0].Config, without.Groups[0].Config)
 	}

@@ -17,7 +17,8 @@ import (
 // faults.kind or producers.config.acks. An empty path selects the whole file. The text is
 // generated from the parser's own key tables.
 func Reference(path string) (string, error) {
-	current, doc := scenarioSchema(&rawScenario{}).toJSONSchema(), ""
+	current := scenarioSchema(&rawScenario{}).toJSONSchema()
+	doc := ""
 	walked := ""
 	for key := range strings.SplitSeq(path, ".") {
 		if path == "" {
@@ -35,7 +36,8 @@ func Reference(path string) (string, error) {
 			hint := settingPathHint(settingAtEndOf(path), func(section string) string { return section })
 			return "", fmt.Errorf("unknown key %s%s; %s", walked, key, cmp.Or(hint, didYouMean(key, known, "known keys")))
 		}
-		current, doc = next, next.Description
+		current = next
+		doc = next.Description
 		walked += key + "."
 	}
 	var out strings.Builder

@@ -144,7 +144,8 @@ func shippedScenarios(tb testing.TB) []shippedScenario {
 	}
 	var all []shippedScenario
 	for _, file := range files {
-		folder, base := filepath.Base(filepath.Dir(file)), filepath.Base(file)
+		folder := filepath.Base(filepath.Dir(file))
+		base := filepath.Base(file)
 		if folder != "hardware" {
 			all = append(all, shippedScenario{strings.TrimSuffix(base, ".yaml"), folder, readShippedFile(tb, filepath.Join(folder, base))})
 		}

@@ -17,7 +17,8 @@ func describeSetting(tables, name string) (string, error) {
 		isFound := false
 		for _, match := range regex.Cached("(?:^|[|,:] )`([^`=]+)").FindAllStringSubmatch(text, -1) {
 			isMatch, _ := path.Match(match[1], name) // A name such as ssl.* is a pattern. An invalid one matches nothing.
-			known, isFound = append(known, match[1]), isFound || isMatch
+			known = append(known, match[1])
+			isFound = isFound || isMatch
 		}
 		return isFound
 	}
@@ -37,7 +38,8 @@ func describeSetting(tables, name string) (string, error) {
 			block = ""
 		}
 		if block != "" {
-			blocks, heading = append(blocks, heading, introduction, block), ""
+			blocks = append(blocks, heading, introduction, block)
+			heading = ""
 		}
 		introduction = ""
 	}

@@ -93,7 +93,8 @@ spec:
 			messages.Check(t, name, got.StatusReason)
 			got.StatusReason = ""
 		}
-		c.want.OwnName, c.want.OwnValue = c.want.Name, c.want.Value
+		c.want.OwnName = c.want.Name
+		c.want.OwnValue = c.want.Value
 		if got != c.want {
 			t.Errorf("%s of %s: %+v, want %+v", name, c.path, got, c.want)
 		}

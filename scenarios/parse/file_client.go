@@ -254,13 +254,15 @@ type rawProcessing struct {
 
 // processingDecoder decodes the processing key: a map, or a duration as shorthand for {time: …}.
 func processingDecoder(dst *yamlValue[rawProcessing]) decoder {
-	full, shorthand := mapDecoder(dst, processingSchema), durationDecoder(&dst.val.meanTime, 0)
+	full := mapDecoder(dst, processingSchema)
+	shorthand := durationDecoder(&dst.val.meanTime, 0)
 	return decoder{schema: unionDecoder{scalar: shorthand, object: full}.toDecoder().schema, decode: func(r *parser, label string, n *node) {
 		if n.Kind != scalarNode {
 			full.decode(r, label, n)
 			return
 		}
-		dst.node, dst.valid = n, true
+		dst.node = n
+		dst.valid = true
 		shorthand.decode(r, label, n)
 	}}
 }

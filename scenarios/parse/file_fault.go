@@ -42,7 +42,8 @@ type rawFault struct {
 // faultDecoder decodes an entry of the faults list. The entry is either a single fault or a
 // "fleet:" entry, which expands to the typical random failures of a machine type.
 func faultDecoder(f *yamlValue[rawFault]) decoder {
-	single, fleet := mapDecoder(f, faultSchema), mapDecoder(&f.val.fleetFailures, fleetSchema)
+	single := mapDecoder(f, faultSchema)
+	fleet := mapDecoder(&f.val.fleetFailures, fleetSchema)
 	return decoder{
 		schema: func() *jsonSchema { return &jsonSchema{OneOf: []*jsonSchema{single.schema(), fleet.schema()}} },
 		decode: func(r *parser, label string, n *node) {

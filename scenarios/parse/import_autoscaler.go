@@ -120,7 +120,8 @@ func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 	for _, e := range m.translatedEntries {
 		normalizeNumbers(e.Value)
 	}
-	f.importWarnings, f.lagTopic = m.warnings, m.lagTopic
+	f.importWarnings = m.warnings
+	f.lagTopic = m.lagTopic
 	return m.mergedNode()
 }
 

@@ -157,13 +157,16 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 	case has("cpu"):
 		s.measuredQuantity = "cpu"
 	case !has("lag", "backlog") && has("record", "message", "event") && has("rate", "second", "throughput"):
-		s.measuredQuantity, s.granularity = "records_per_second", perMember
+		s.measuredQuantity = "records_per_second"
+		s.granularity = perMember
 	case !has("lag", "backlog"):
 		return monitoringMetric{}, false
 	case hasWord("ms", "millis", "milliseconds"):
-		s.measuredQuantity, s.timeUnit = "lag_time", "ms"
+		s.measuredQuantity = "lag_time"
+		s.timeUnit = "ms"
 	case hasWord("s", "sec", "seconds", "time", "age"):
-		s.measuredQuantity, s.timeUnit = "lag_time", "s"
+		s.measuredQuantity = "lag_time"
+		s.timeUnit = "s"
 	default:
 		s.measuredQuantity = "lag"
 	}

@@ -153,7 +153,8 @@ spec:
 			t.Fatalf("%s: %v", keys, problems)
 		}
 		equivalent := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: hpa, metric: cpu, target: 80 %, max: 4, behavior: {scaleDown: {stabilizationWindowSeconds: 600}, scaleUp: "+want+"}}")
-		a, b := got.Groups[0].Autoscaler.Behavior, equivalent.Groups[0].Autoscaler.Behavior
+		a := got.Groups[0].Autoscaler.Behavior
+		b := equivalent.Groups[0].Autoscaler.Behavior
 		if !reflect.DeepEqual(a, b) {
 			t.Errorf("%s gives %+v, want %+v", keys, a, b)
 		}

@@ -37,7 +37,9 @@ func (c *ClientCache) ApplicationClients(scope kafkaconfig.SettingScope, a *inve
 	clients := slices.Clone(c.find(scope, *a, profile)())
 	for k := range clients {
 		client := &clients[k]
-		client.Topics, client.Settings, client.Ignored = slices.Clone(client.Topics), slices.Clone(client.Settings), slices.Clone(client.Ignored)
+		client.Topics = slices.Clone(client.Topics)
+		client.Settings = slices.Clone(client.Settings)
+		client.Ignored = slices.Clone(client.Ignored)
 	}
 	return clients
 }
@@ -49,11 +51,14 @@ func (c *ClientCache) find(scope kafkaconfig.SettingScope, a inventory.Applicati
 	if c.versions == nil {
 		c.versions = map[clientCacheKey][]cachedClients{}
 	}
-	a.Replicas, a.Namespace = configfile.Property{}, "" // They differ between environments, but do not affect the clients.
+	// They differ between environments, but do not affect the clients.
+	a.Replicas = configfile.Property{}
+	a.Namespace = ""
 	key := clientCacheKey{a.Location, a.Name, profile, scope}
 	i := slices.IndexFunc(c.versions[key], func(v cachedClients) bool { return isSameApplication(v.application, a) })
 	if i < 0 {
-		i, a.Properties = len(c.versions[key]), slices.Clone(a.Properties)
+		i = len(c.versions[key])
+		a.Properties = slices.Clone(a.Properties)
 		c.versions[key] = append(c.versions[key], cachedClients{a, sync.OnceValue(func() []ApplicationClient { return ApplicationClients(scope, &a, profile) })})
 	}
 	return c.versions[key][i].clients
@@ -64,6 +69,7 @@ func isSameApplication(a, b inventory.Application) bool {
 	if !slices.Equal(a.Properties, b.Properties) {
 		return false
 	}
-	a.Properties, b.Properties = nil, nil
+	a.Properties = nil
+	b.Properties = nil
 	return reflect.DeepEqual(a, b)
 }

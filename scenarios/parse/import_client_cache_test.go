@@ -15,7 +15,8 @@ func TestClientCacheFollowsEditsAndIgnoresChangesToItsResults(t *testing.T) {
 	a := &inventory.Application{Properties: []configfile.Property{{Name: "acks", Location: configfile.Location{File: "a.properties", Line: 1}}}}
 	for _, acks := range []string{"1", "all", "1"} {
 		a.Properties[0].Value = acks
-		got, want := cache.ApplicationClients(kafkaconfig.ProducerScope, a, ""), ApplicationClients(kafkaconfig.ProducerScope, a, "")
+		got := cache.ApplicationClients(kafkaconfig.ProducerScope, a, "")
+		want := ApplicationClients(kafkaconfig.ProducerScope, a, "")
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("acks=%s: got %v, want %v", acks, got, want)
 		}

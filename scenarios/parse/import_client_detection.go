@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // The names under which a file that is stored with a result records the client library that its
@@ -94,7 +94,8 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 			return owner.Use("client")
 		}
 	}
-	file, prefix := r.importedFileByName(from.Text), scope.String()+"."+name+"/"
+	file := r.importedFileByName(from.Text)
+	prefix := scope.String() + "." + name + "/"
 	d := r.detectClient(file)
 	library, version := d.clientAndVersion(prefix)
 	switch client := owner.Use("client"); {

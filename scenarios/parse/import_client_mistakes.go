@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
@@ -43,7 +43,8 @@ func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 		return
 	}
 	otherRole := (kafkaconfig.ProducerScope + kafkaconfig.ConsumerScope - f.owner.scope).String()
-	versionSetting, ownNames := catalog.Library.BrokerVersionSetting(), ownNameIndex(catalog)
+	versionSetting := catalog.Library.BrokerVersionSetting()
+	ownNames := ownNameIndex(catalog)
 	versions := settingNameIndex{stripSeparators(versionSetting): versionSetting}
 	for _, p := range f.all {
 		name := normalizePropertyName(p.name)

@@ -204,7 +204,8 @@ func (f *applicationFile) expand(p *property) {
 	p.value, _ = configfile.ExpandPlaceholders(p.value, func(name string) (string, bool) {
 		source, found := findPlaceholderSource(f.all, name)
 		if found {
-			p.file, p.line = source.file, source.line
+			p.file = source.file
+			p.line = source.line
 		}
 		return source.value, found
 	})
@@ -233,7 +234,8 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()}})
 	}
 	if s := &c.Settings[i]; s.Value != "0" && s.Value != "1" || s.File == "" && !s.IsDefault {
-		s.Doubt, s.Location = reason, at
+		s.Doubt = reason
+		s.Location = at
 	}
 }
 
@@ -267,7 +269,8 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	if isConsumer {
 		own, other = other, own
 	}
-	isTopic, isOtherKey := regex.Cached(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`), regex.Cached(`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`)
+	isTopic := regex.Cached(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
+	isOtherKey := regex.Cached(`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`)
 	var likely []configfile.Property
 	for _, p := range f.all {
 		switch name := strings.ToLower(normalizePropertyName(p.name)); {

@@ -30,7 +30,9 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 		return
 	}
 	controllers := cluster.Use("controllers")
-	roles, voters, servers := config.Use("process.roles"), config.Use("controller.quorum.voters"), config.Use("controller.quorum.bootstrap.servers")
+	roles := config.Use("process.roles")
+	voters := config.Use("controller.quorum.voters")
+	servers := config.Use("controller.quorum.bootstrap.servers")
 	session := config.Use(kafkaconfig.ZooKeeperSessionSetting)
 	if session != nil && roles == nil && declaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.

@@ -34,7 +34,9 @@ type codeImporter struct {
 // settings files configure, or nil. It supplies what the code takes from places that cannot be followed.
 func CodeClient(code *inventory.CodeClient, p *inventory.Program, r *inventory.Resolver, files *ApplicationClient) ApplicationClient {
 	c := codeImporter{code: code, resolver: r, files: files}
-	c.Location, c.Framework, c.IsHandlerRead = code.Location, code.Framework, code.IsHandlerRead
+	c.Location = code.Location
+	c.Framework = code.Framework
+	c.IsHandlerRead = code.IsHandlerRead
 	c.Library.Client = dependency.Client{Library: code.Library, Location: code.Location, VersionSource: code.Location}
 	if i := slices.IndexFunc(p.Libraries, func(d dependency.Client) bool { return d.Library == code.Library }); i >= 0 {
 		c.Library.Client = p.Libraries[i].AsImported()

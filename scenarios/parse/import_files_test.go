@@ -146,7 +146,8 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 	if len(s.Topics) != 2 {
 		t.Fatalf("topics %+v", s.Topics)
 	}
-	orders, customers := &s.Topics[0], &s.Topics[1]
+	orders := &s.Topics[0]
+	customers := &s.Topics[1]
 	if orders.Name != "orders" || orders.Partitions != 24 || orders.ReplicationFactor != 3 || orders.Config.MinInsyncReplicas != 1 || orders.Config.SegmentTime.Seconds() != 1 {
 		t.Errorf("topic %+v", orders)
 	}

@@ -85,7 +85,8 @@ func (f *clientFramework) matchProperty(p property) (found settingMatch, ok bool
 				return h, true
 			}
 			if !ok {
-				found, ok = h, true
+				found = h
+				ok = true
 			}
 		}
 	}
@@ -118,7 +119,8 @@ func (m *settingMapping) findMatches(p property, relaxed relaxedName) []settingM
 	if hasValue && !strings.EqualFold(value, p.value) {
 		return nil
 	}
-	name, isEnv := relaxed.dotted, relaxed.isEnv
+	name := relaxed.dotted
+	isEnv := relaxed.isEnv
 	before, after, hasChannel := strings.Cut(pattern, "{}")
 	if !hasChannel {
 		if rest, matched := matchPattern(name, pattern, isEnv); matched {
@@ -148,7 +150,8 @@ func (m *settingMapping) newMatch(p property, channel, rest string) settingMatch
 		}
 	case strings.HasPrefix(m.kafkaName, notModelledPrefix), strings.HasPrefix(m.kafkaName, unknownNamePrefix):
 	case fixed:
-		h.kafkaName, h.value = name, value
+		h.kafkaName = name
+		h.value = value
 	default:
 		h.value = convertToKafkaUnit(m.kafkaName, p.value)
 	}
@@ -204,7 +207,8 @@ func cutRelaxedPrefix(name, prefix string, isEnv bool) (rest string, matched boo
 // file uses. Patterns for the given client type are tried first, then patterns shared by all
 // clients, then the rest. If none matches, the file is assumed to use Kafka's own names.
 func detectFramework(scope kafkaconfig.SettingScope, all []property) clientFramework {
-	known, names := knownFrameworks(scope), make([]relaxedName, len(all))
+	known := knownFrameworks(scope)
+	names := make([]relaxedName, len(all))
 	for i, p := range all {
 		names[i] = newRelaxedName(p.name)
 	}
@@ -248,9 +252,11 @@ func (f *clientFramework) suggestName(c *settingsOwner, h settingMatch) (name st
 	rest, setting := c.kafkaSettings.cutSettingSuffix(h.wildcardText)
 	switch {
 	case h.wildcardText == "":
-		name, misplaced = before, true
+		name = before
+		misplaced = true
 	case setting != "" && rest == "" && before != "":
-		name, misplaced = before+setting, true
+		name = before + setting
+		misplaced = true
 	case fromMapping:
 		name = f.closestMappedName(normalizePropertyName(h.name))
 	default:

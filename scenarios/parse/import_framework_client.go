@@ -239,7 +239,8 @@ func convertToKafkaUnit(kafkaName, value string) string {
 // app.kafka.producer.acks. Settings that may or may not belong to this client are returned as
 // ambiguous.
 func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, ambiguous []settingMatch) {
-	otherRole, role := regex.Cached(`(?i)consumer|listener|subscriber`), regex.Cached(`(?i)producer|publisher`)
+	otherRole := regex.Cached(`(?i)consumer|listener|subscriber`)
+	role := regex.Cached(`(?i)producer|publisher`)
 	if c.scope == kafkaconfig.ConsumerScope {
 		otherRole, role = role, otherRole
 	}
@@ -267,9 +268,11 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 				ambiguous = append(ambiguous, h)
 			}
 		case i < 0:
-			found, best[name] = append(found, h), confidence
+			found = append(found, h)
+			best[name] = confidence
 		case confidence > best[name]:
-			found[i], best[name] = h, confidence
+			found[i] = h
+			best[name] = confidence
 		case confidence == best[name] && found[i].value != h.value:
 			ambiguous = append(ambiguous, found[i], h)
 		}

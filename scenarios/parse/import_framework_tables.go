@@ -293,7 +293,8 @@ func kafkaConnectFramework() clientFramework {
 // cluster alias.
 func mirrorMakerFramework() clientFramework {
 	f := kafkaConnectFramework()
-	f.name, f.identifyingPatterns = mirrorMakerName, []settingMapping{{"clusters", 0, ""}}
+	f.name = mirrorMakerName
+	f.identifyingPatterns = []settingMapping{{"clusters", 0, ""}}
 	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
 	return f
 }

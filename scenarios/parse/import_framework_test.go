@@ -67,7 +67,9 @@ func describeImport(t *testing.T, config string, files map[string]string) string
 	withMembers := strings.Replace(source, "processing:", "members: 2, processing:", 1)
 	if len(problems) > 0 {
 		if retried, remaining := parseWithFiles(withMembers, files); len(remaining) < len(problems) {
-			source, s, problems = withMembers, retried, remaining
+			source = withMembers
+			s = retried
+			problems = remaining
 		}
 	}
 	var out strings.Builder

@@ -166,7 +166,8 @@ func TestWithHardwareReplacesAllBrokerHardware(t *testing.T) {
 		return spec
 	}
 	before := parse(strings.ReplaceAll(file, "%", "container"))
-	sum, first := before.SHA256, before.Clusters[0].Brokers[0].Hardware.Name
+	sum := before.SHA256
+	first := before.Clusters[0].Brokers[0].Hardware.Name
 	after := before.WithHardware(shippedProfile(t, "i3en.2xlarge"))
 	for _, b := range after.Clusters[0].Brokers {
 		if *b.Hardware != *shippedProfile(t, "i3en.2xlarge") {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -48,7 +48,8 @@ func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoi
 	var names []string
 	for i := range dependencies {
 		if counts[i] == slices.Max(counts) {
-			likeliest, names = append(likeliest, dependencies[i]), append(names, dependencies[i].Package)
+			likeliest = append(likeliest, dependencies[i])
+			names = append(names, dependencies[i].Package)
 		}
 	}
 	c := LibraryChoice{Client: likeliest[0], evidence: likeliest[0].File + " lists " + names[0], alternatives: likeliest[1:]}

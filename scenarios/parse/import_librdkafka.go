@@ -63,7 +63,8 @@ func fitRequestTimeout(delivery property, all []property) []property {
 	if available <= 0 || available >= int(defaults.RequestTimeout.Milliseconds()) || number("request.timeout.ms", 0) > 0 {
 		return nil
 	}
-	delivery.name, delivery.value = prefix+"request.timeout.ms", strconv.Itoa(available)
+	delivery.name = prefix + "request.timeout.ms"
+	delivery.value = strconv.Itoa(available)
 	return []property{delivery}
 }
 

@@ -3,8 +3,8 @@ package parse
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
 // targetTrackingConfig returns the configuration of an AWS target tracking policy, or nil. The
@@ -93,7 +93,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 // expression divides it by the number of members, like "backlog per instance" in the AWS
 // documentation. Any other expression is itself returned as the metric name.
 func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
-	metrics, returned := make(map[string]*node), (*node)(nil)
+	metrics := make(map[string]*node)
+	var returned *node
 	for _, item := range n.Items {
 		if id := item.Use("Id"); id != nil {
 			if stat := item.Use("MetricStat"); stat != nil && stat.Use("Metric") != nil {

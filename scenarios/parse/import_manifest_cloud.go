@@ -88,7 +88,9 @@ func substituteParameters(n *node, parameters map[string]*node) {
 		name = ref.Text
 	}
 	if defaultValue := parameters[name]; defaultValue != nil {
-		n.Kind, n.Text, n.Entries = defaultValue.Kind, defaultValue.Text, nil
+		n.Kind = defaultValue.Kind
+		n.Text = defaultValue.Text
+		n.Entries = nil
 		defaultValue.IsUsed = true
 	}
 	for _, e := range n.Entries {

@@ -109,7 +109,8 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " is not modelled; " + advice})
 		return
 	}
-	query, threshold := triggerMetadata(t, keys.query), triggerMetadata(t, keys.threshold)
+	query := triggerMetadata(t, keys.query)
+	threshold := triggerMetadata(t, keys.threshold)
 	if query == nil || threshold == nil {
 		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
 		return
@@ -117,7 +118,8 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	name := *query
 	aggregation := aggregateSum
 	if metricName, queryAggregation, understood := parseMetricQuery(query.Text); understood {
-		name.Text, aggregation = metricName, queryAggregation
+		name.Text = metricName
+		aggregation = queryAggregation
 	}
 	if m.scenarioNode.Use("metric") != nil && m.overriddenMetric == nil && !m.hasKafkaTrigger {
 		m.overriddenMetric = &name

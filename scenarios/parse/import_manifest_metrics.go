@@ -86,7 +86,8 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 		r.errorf(target.Position, "the target of %s: %s %v", name.Text, quantity.Quote(target.Text), err)
 		return
 	}
-	metric, text := s.autoscalerMetricName(aggregation), format.Decimal(amount)
+	metric := s.autoscalerMetricName(aggregation)
+	text := format.Decimal(amount)
 	switch metric {
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
@@ -113,7 +114,8 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 	}
 	m.addMetric(metric, text, kind, name.Position, target.Position)
 	last := &m.metrics[len(m.metrics)-1]
-	last.definedByScenario, last.targetType = name == m.overriddenMetric, valueType
+	last.definedByScenario = name == m.overriddenMetric
+	last.targetType = valueType
 }
 
 // addMetric adds a metric, given by the values of its scenario keys.

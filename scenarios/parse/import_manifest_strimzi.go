@@ -129,7 +129,8 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		return strings.HasPrefix(textOrEmpty(n.Get("apiVersion")), "platform.confluent.io/")
 	}) {
 		r.errorf(from.Position, "from: %s has resources of Confluent for Kubernetes, not of Strimzi; import it with `kafkasim init --from %[1]s`", name)
-		found, ok = nil, false
+		found = nil
+		ok = false
 	}
 	if ok && len(found) == 0 {
 		suffix := ""
@@ -231,7 +232,9 @@ const ignoredHardwareKeys = " resources jvmOptions "
 
 // translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
 func (m *manifestImport) translateKafkaResource(n *node) {
-	version, metadata := n.Use("status", "kafkaVersion"), n.Use("status", "kafkaMetadataVersion") // Start with the versions in status; versions in spec override them below.
+	// Start with the versions in status; versions in spec override them below.
+	version := n.Use("status", "kafkaVersion")
+	metadata := n.Use("status", "kafkaMetadataVersion")
 	m.handleSpec(n.Use("spec"), addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
 			if config := withTieredStorage(kafka.Use("config"), kafka.Use("tieredStorage")); config != nil {
@@ -388,11 +391,14 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
 // setNodesOfRole sets key to the number of nodes with a role, or to a list of the nodes if their
 // racks are known.
 func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasRole func(placedNodePool) bool) {
-	total, racks := 0, false
+	total := 0
+	racks := false
 	pos := pools[0].pos
 	for _, p := range slices.Backward(pools) {
 		if hasRole(p) {
-			total, racks, pos = total+p.nodeCount, racks || len(p.racks) > 0, p.pos
+			total += p.nodeCount
+			racks = racks || len(p.racks) > 0
+			pos = p.pos
 		}
 	}
 	if !racks || total > maxBrokers {
@@ -430,7 +436,8 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	for _, name := range unknown {
 		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && n.kind == manifestKeysIgnored })
 		if i < 0 {
-			i, r.caveats = len(r.caveats), append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored})
+			i = len(r.caveats)
+			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored})
 		}
 		if n := &r.caveats[i]; !slices.Contains(n.listedKeys, name) {
 			n.listedKeys = append(n.listedKeys, name)

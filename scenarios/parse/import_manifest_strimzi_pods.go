@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
@@ -17,7 +17,8 @@ func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNa
 	if len(pools) == 0 {
 		spec := kafka.Use("spec", "kafka")
 		for id := range replicaCount(spec) {
-			names.Brokers, names.NextNodeID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)}), id+1
+			names.Brokers = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)})
+			names.NextNodeID = id + 1
 		}
 		return names
 	}
@@ -53,10 +54,12 @@ func firstVolumeID(spec *node) string {
 // pool keeps the IDs of its status, then takes those of its next-node-ids annotation, then the lowest
 // unused ones. Pools are taken in the order of their names, in which Kubernetes lists them.
 func assignNodeIDs(pools []strimzi.NodePool) [][]int {
-	ids, used := make([][]int, len(pools)), map[int]bool{}
+	ids := make([][]int, len(pools))
+	used := map[int]bool{}
 	take := func(pool, id int) {
 		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Spec) && len(used) < 2*maxBrokers {
-			ids[pool], used[id] = append(ids[pool], id), true
+			ids[pool] = append(ids[pool], id)
+			used[id] = true
 		}
 	}
 	order := make([]int, len(pools))

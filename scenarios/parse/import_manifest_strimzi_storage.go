@@ -3,8 +3,8 @@ package parse
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
 // applyVolumeSize sets a cluster's disk size to the volumes of its smallest brokers, unless the
@@ -16,10 +16,12 @@ func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 			specs = append(specs, pool.Spec)
 		}
 	}
-	smallest, pos := 0, cluster.Position
+	smallest := 0
+	pos := cluster.Position
 	for _, spec := range specs {
 		if size := volumeMebibytes(spec.Use("storage")); size > 0 && (smallest == 0 || size < smallest) {
-			smallest, pos = size, spec.Position
+			smallest = size
+			pos = spec.Position
 		}
 	}
 	hardware := cluster.Use("hardware")

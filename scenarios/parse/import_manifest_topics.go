@@ -68,9 +68,12 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 		if c.Key != "" && !clusterName.HasText(c.Key) || c.Value.Use("from") == nil {
 			continue
 		}
-		problems, importFailed := len(r.problems), r.importFailed
+		problems := len(r.problems)
+		importFailed := r.importFailed
 		found, _ := r.loadStrimziResources(c.Value.Use("from"), "Kafka", "KafkaNodePool")
-		r.problems, r.importFailed = r.problems[:problems], importFailed // Discard the load's errors, because importStrimziCluster reports them.
+		// Discard the load's errors, because importStrimziCluster reports them.
+		r.problems = r.problems[:problems]
+		r.importFailed = importFailed
 		kafka, _ := selectKafkaResource(found, c.Key)
 		return kafka
 	}

@@ -15,7 +15,8 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 	if m.hasKey("requests") || target == nil || target.Use("name") == nil {
 		return
 	}
-	anchors, aliases := regex.Cached(`([:-] +)&\w+`), regex.Cached(`([:-] +)\*(\w+)`)
+	anchors := regex.Cached(`([:-] +)&\w+`)
+	aliases := regex.Cached(`([:-] +)\*(\w+)`)
 	for i, document := range splitDocuments(textfile.Decode(source)) {
 		inner := &parser{fileName: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
@@ -33,7 +34,8 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 // isWorkload reports whether a manifest is a Deployment, StatefulSet or Rollout with the given
 // name.
 func isWorkload(n *node, name string) bool {
-	kind, metadata := n.Use("kind"), n.Use("metadata")
+	kind := n.Use("kind")
+	metadata := n.Use("metadata")
 	return kind != nil && slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, kind.Text) &&
 		metadata != nil && metadata.Use("name") != nil && metadata.Use("name").Text == name
 }
@@ -48,7 +50,9 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 			return
 		}
 	}
-	requests, limits, bounded := 0.0, 0.0, true
+	requests := 0.0
+	limits := 0.0
+	bounded := true
 	for _, c := range containers.Items {
 		limit := containerCPU(c, "limits")
 		request := containerCPU(c, "requests")
@@ -59,7 +63,9 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 			r.caveats = append(r.caveats, positionedMessage{pos: c.Position, text: "this container has no CPU request, so Kubernetes cannot scale it on CPU; the simulation scales it anyway"})
 			return
 		}
-		requests, limits, bounded = requests+request, limits+limit, bounded && limit > 0
+		requests += request
+		limits += limit
+		bounded = bounded && limit > 0
 	}
 	if requests == 0 {
 		return

@@ -11,7 +11,8 @@ import (
 // that one scenario can be compared across protocols. It drops the earlier settings that the new
 // protocol rejects, each with a caveat.
 func (r *parser) adaptToOverriddenProtocol(group *node) {
-	config, selector := group.Use("config"), group.Use("protocol")
+	config := group.Use("config")
+	selector := group.Use("protocol")
 	if config == nil {
 		return
 	}
@@ -22,7 +23,8 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 	case setting == nil || protocol == "share":
 	case selector == nil || isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer"):
 		group.Delete("protocol")
-		selector, protocol = setting, strings.ToLower(setting.Text)
+		selector = setting
+		protocol = strings.ToLower(setting.Text)
 	case isOverriddenAfter(selector, setting) && isConsumer != (protocol == "consumer"):
 		config.Delete("group.protocol")
 	}

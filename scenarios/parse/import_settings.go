@@ -19,7 +19,8 @@ import (
 // configDecoder decodes a config: map of Kafka settings.
 func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	f := settingsDecoder(dst)
-	baseSchema, decode := f.schema, f.decode
+	baseSchema := f.schema
+	decode := f.decode
 	f.decode = func(r *parser, label string, n *node) {
 		if n.Kind == scalarNode && isSettingsFileName(n.Text) {
 			dst.node = n
@@ -60,8 +61,10 @@ func isSettingsFileName(text string) bool {
 
 // preprocessSettings imports and filters all config: maps of a scenario.
 func (r *parser) preprocessSettings(root *node) {
-	brokers, topics := newSettingFilter(kafkaconfig.BrokerScope), newSettingFilter(kafkaconfig.TopicScope)
-	producers, consumers := newSettingFilter(kafkaconfig.ProducerScope), newSettingFilter(kafkaconfig.ConsumerScope)
+	brokers := newSettingFilter(kafkaconfig.BrokerScope)
+	topics := newSettingFilter(kafkaconfig.TopicScope)
+	producers := newSettingFilter(kafkaconfig.ProducerScope)
+	consumers := newSettingFilter(kafkaconfig.ConsumerScope)
 	clusters := clusterNodes(root)
 	for i := range clusters {
 		r.importStrimziCluster(clusters[i].Value, clusters[i].Key)
@@ -216,7 +219,8 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		group.Entries = append(group.Entries, mapEntry{Key: "config", Position: key.Position, Value: config})
 	}
 	pos := key.Position
-	pos.ImportedFrom, pos.DefaultOfFramework = selected.name, selected.name
+	pos.ImportedFrom = selected.name
+	pos.DefaultOfFramework = selected.name
 	for _, h := range selected.addDefaults(kafkaconfig.ConsumerScope, nil) {
 		if h.kafkaName == "partition.assignment.strategy" && group.Use("protocol") != nil {
 			continue
@@ -290,7 +294,8 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	if config == nil || group.Kind != mapNode {
 		return
 	}
-	protocol, commit := group.Use("protocol"), group.Use("commit")
+	protocol := group.Use("protocol")
+	commit := group.Use("commit")
 	add := func(key, text string, pos position) {
 		group.Entries = append(group.Entries, mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}})
 	}

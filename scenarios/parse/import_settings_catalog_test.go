@@ -192,7 +192,8 @@ func TestSettingWarningsDoNotDependOnSource(t *testing.T) {
 		configs := []string{strings.Replace(setting, "=", ": ", 1), "file: plain.properties", "file: spring.properties", "file: quarkus.properties", "file: streams.properties", ""}
 		for _, keys := range []string{"", "protocol: cooperative,", "protocol: consumer,", "client: franz-go,"} {
 			for _, config := range configs {
-				source, set := strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+" config: {"+config+"},", 1), []scenario.Override(nil)
+				source := strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+" config: {"+config+"},", 1)
+				var set []scenario.Override
 				if config == "" {
 					set = mustParseOverrides(t, "consumers."+mustParse(t, smallScenario).Groups[0].Name+".config."+setting)
 				}

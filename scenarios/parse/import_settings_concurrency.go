@@ -44,7 +44,8 @@ func (s *settingsImporter) applyMemberCount(group *node, h settingMatch) {
 func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored bool) {
 	perPod, err := strconv.Atoi(h.value)
 	valid := err == nil && perPod >= 1 && perPod <= maxThreads
-	hasAutoscaler, name := group.Use("autoscaler") != nil, s.owner.identifyingNames[0]
+	hasAutoscaler := group.Use("autoscaler") != nil
+	name := s.owner.identifyingNames[0]
 	switch replicas := s.workloadReplicas(); {
 	case hasAutoscaler && !valid:
 		s.addCaveat(s.positionOf(h.property), "%s is %s, which is not a number of consumers, so each pod is simulated with 1; add concurrency: N to group %s", h.name, quantity.Quote(h.value), name)
@@ -56,7 +57,9 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		}
 	case valid && replicas > 0 && replicas <= maxClients/perPod:
 		s.addConsumerGroupKey(group, h)
-		h.name, h.value, h.placeholder = "spec.replicas", strconv.Itoa(replicas*perPod), ""
+		h.name = "spec.replicas"
+		h.value = strconv.Itoa(replicas * perPod)
+		h.placeholder = ""
 		s.applyMemberCount(group, h)
 	default:
 		s.applyMemberCount(group, h)

@@ -31,7 +31,9 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 		s.filter.fileNames = r.catalogOf(s.file.detection.Library, filter.scope, kafkaconfig.LibraryVersion{})
 	}
 	if s.file.usedSettings == nil {
-		s.file.usedSettings, s.file.usedSettingsByClient, s.file.views = make(map[string]string), make(map[string]string), make(map[fileViewKey]*fileView)
+		s.file.usedSettings = make(map[string]string)
+		s.file.usedSettingsByClient = make(map[string]string)
+		s.file.views = make(map[fileViewKey]*fileView)
 	}
 	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.library}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
@@ -138,7 +140,8 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 // importSettings returns the file's settings for the client. It warns about ambiguous settings,
 // unless the scenario sets them inline.
 func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch) {
-	file, inline := s.classifiedFileProperties(), owner.Use("config")
+	file := s.classifiedFileProperties()
+	inline := owner.Use("config")
 	names := s.filter.settingsToImport()
 	if s.filter.library.HasOwnNames() { // A setting of the Java client that the library lacks causes a caveat.
 		names = append(names, newSettingFilter(s.filter.scope).modelledSettings...)

@@ -133,9 +133,11 @@ func (r *parser) attachIgnoredSettings() {
 	for i := range r.ignoredSettings {
 		s := &r.ignoredSettings[i]
 		if s.MattersOnlyIfCompacted && !slices.Contains(r.compactedConfigs, s.config) {
-			s.Status, s.Reason = kafkaconfig.NoEffectOnResults, "It applies only to compacted topics"
+			s.Status = kafkaconfig.NoEffectOnResults
+			s.Reason = "It applies only to compacted topics"
 		}
-		s.setting.Status, s.setting.Reason = s.Status, s.Reason
+		s.setting.Status = s.Status
+		s.setting.Reason = s.Reason
 		addExtraSetting(s.config, s.setting)
 	}
 }
@@ -200,9 +202,11 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		for i, name := range chunk {
 			words[i] = formatIgnoredSetting(name, part)
 		}
-		pos, subject := part[0].pos, format.List(words)
+		pos := part[0].pos
+		subject := format.List(words)
 		if sources := sourceFiles(part); len(sources) > 1 {
-			pos.ImportedFrom, subject = "", subject+" in "+format.List(abbreviateList(sources))
+			pos.ImportedFrom = ""
+			subject = subject + " in " + format.List(abbreviateList(sources))
 		}
 		predicate := "is not modelled"
 		if part[0].Status == kafkaconfig.InvalidValue {
@@ -222,9 +226,11 @@ func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][
 	for _, name := range names {
 		size := len(formatIgnoredSetting(name, group)) + len(", ")
 		if size > remaining {
-			chunks, remaining = append(chunks, nil), maxMessageBytes-reserved-len(group[0].Reason)
+			chunks = append(chunks, nil)
+			remaining = maxMessageBytes - reserved - len(group[0].Reason)
 		}
-		chunks[len(chunks)-1], remaining = append(chunks[len(chunks)-1], name), remaining-size
+		chunks[len(chunks)-1] = append(chunks[len(chunks)-1], name)
+		remaining -= size
 	}
 	return chunks
 }

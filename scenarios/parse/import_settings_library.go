@@ -75,7 +75,9 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) cli
 func (f settingFilter) forLibrary(c *kafkaconfig.ClientCatalog) settingFilter {
 	f.library = c.Library
 	if c.Library == kafkaconfig.Librdkafka || c.Library.HasOwnNames() {
-		f.catalog, f.rules, f.modelledSettings = c, c.Rules, c.ModelledNames()
+		f.catalog = c
+		f.rules = c.Rules
+		f.modelledSettings = c.ModelledNames()
 	}
 	if c.Library.HasOwnNames() {
 		f.fileNames = c
@@ -144,7 +146,8 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 		}
 		switch i := slices.IndexFunc(canonical, func(other mapEntry) bool { return other.Key == converted.Key }); {
 		case i < 0:
-			canonical, written = append(canonical, converted), append(written, e)
+			canonical = append(canonical, converted)
+			written = append(written, e)
 		case !isOverriddenAfter(canonical[i].Value, e.Value):
 			if c.Library.HasOwnNames() && e.Line > 0 && canonical[i].Value.Text != converted.Value.Text {
 				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one", written[i].Key, e.Key)

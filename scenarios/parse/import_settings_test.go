@@ -96,7 +96,8 @@ func TestInlineSettingsEqualImportedSettings(t *testing.T) {
 		}
 		pasted = strings.Replace(pasted, "file: "+file, strings.Join(entries, ", "), 1)
 	}
-	a, b := mustParseFiles(t, configFilesScenario, readSettingsTestdata), mustParse(t, pasted)
+	a := mustParseFiles(t, configFilesScenario, readSettingsTestdata)
+	b := mustParse(t, pasted)
 	if a.SHA256 != b.SHA256 {
 		t.Error(cmp.Diff(a, b))
 	}
@@ -161,7 +162,8 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 
 			t.Errorf("%s: %v", name, problems)
 			continue
 		}
-		p, g := &s.Producers[0].Config, &s.Groups[0].Config
+		p := &s.Producers[0].Config
+		g := &s.Groups[0].Config
 		if p.Acks != scenario.AcksLeader || p.BatchSize != 32*unit.KiB || p.RequestTimeout != 20*time.Second || g.HeartbeatInterval != 2*time.Second || g.RequestTimeout != 20*time.Second {
 			t.Errorf("%s: producer %+v, group %+v", name, p, g)
 		}

@@ -49,7 +49,8 @@ func TestLibrarySpellingsEqualKafkasNames(t *testing.T) {
 		},
 	} {
 		keys := func(config string) string { return "client: " + c.client + ", config: {" + config + "}" }
-		own, kafka := mustParseClients(t, keys(c.producer), keys(c.group)), mustParseClients(t, keys(c.kafkaProducer), keys(c.kafkaGroup))
+		own := mustParseClients(t, keys(c.producer), keys(c.group))
+		kafka := mustParseClients(t, keys(c.kafkaProducer), keys(c.kafkaGroup))
 		if own.SHA256 != kafka.SHA256 || hasWarningOfKind(own, "setting_ignored") {
 			t.Errorf("%s: %v and %v, with the warnings %v", c.client, own.Producers[0].Settings, own.Groups[0].Settings, own.Warnings)
 		}
@@ -102,7 +103,8 @@ func TestLibraryProblemsShowTheCorrection(t *testing.T) {
 		}
 		s, problems := parseClients(both[0], both[1], "")
 		if s != nil {
-			problems, keys = s.Warnings, "valid: "+keys
+			problems = s.Warnings
+			keys = "valid: " + keys
 		}
 		checkProblems(t, messages, keys, problems)
 	}
@@ -231,10 +233,12 @@ func TestSwitchCarriesSettingsBetweenAllLibraries(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, source := range switchSources() {
-		original, timeouts := mustParseClients(t, source[0], source[1]), ""
+		original := mustParseClients(t, source[0], source[1])
+		timeouts := ""
 		for _, library := range kafkaconfig.ClientLibraries() {
 			s := mustParseClients(t, source[0], source[1], "producers.p.client="+library.Name(), "consumers.g.client="+library.Name())
-			p, g := &s.Producers[0], &s.Groups[0]
+			p := &s.Producers[0]
+			g := &s.Groups[0]
 			timeouts += fmt.Sprintf("%s: broker %v, client %v\n", library.Name(), p.Config.RequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
 			if p.Config.RetryBackoff != 250*time.Millisecond || g.Config.SessionTimeout != 20*time.Second {
 				t.Errorf("%s to %s: %v and %v", source[0], library.Name(), p.Settings, g.Settings)

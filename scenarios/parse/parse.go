@@ -53,8 +53,10 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 }
 
 func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	r.overrides, r.acceptedSettings = o.Overrides, make(map[string]bool)
-	r.readFile, r.readUnrecordedFile = r.withFileRecording(o.ReadFile), o.ReadFile
+	r.overrides = o.Overrides
+	r.acceptedSettings = make(map[string]bool)
+	r.readFile = r.withFileRecording(o.ReadFile)
+	r.readUnrecordedFile = o.ReadFile
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, r.sortedProblems()

@@ -19,7 +19,8 @@ func TestLargeScenarioHasFewerRunsUnlessItSetsThem(t *testing.T) {
 		t.Errorf("100 topics have %d runs and the warnings %v", small.Replications, small.Warnings)
 	}
 	text := large.DistinctTopicsScenario(700, 10)
-	reduced, explicit := mustParse(t, text), mustParse(t, text, "runs=20")
+	reduced := mustParse(t, text)
+	explicit := mustParse(t, text, "runs=20")
 	if n := reduced.Replications; n < 6 || n >= 20 || !isWarned(reduced) {
 		t.Errorf("700 topics have %d runs and the warnings %v", n, reduced.Warnings)
 	}

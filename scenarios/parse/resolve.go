@@ -38,8 +38,10 @@ type resolver struct {
 }
 
 func (s *resolver) resolve() {
-	f, spec := s.file, s.spec
-	spec.Name, spec.Description = f.name.val, f.description.val
+	f := s.file
+	spec := s.spec
+	spec.Name = f.name.val
+	spec.Description = f.description.val
 	spec.Duration = f.duration.val
 	spec.Drain = f.drainTimeout.orDefault(time.Minute)
 	spec.Warmup = f.warmup.orDefault(0)
@@ -76,7 +78,8 @@ func (s *resolver) reduceDefaultRuns() {
 	if s.file.runCount.isSet() || runs == scenario.DefaultRuns {
 		return
 	}
-	s.spec.Replications, s.spec.ReducedRuns = runs, runs
+	s.spec.Replications = runs
+	s.spec.ReducedRuns = runs
 	s.warn(diag.FewerRuns, s.file.duration.node.Position,
 		"the scenario is large, so it has %d runs instead of the default %d; for narrower confidence intervals, "+
 			"add runs: %[2]d or pass --runs %[2]d", runs, scenario.DefaultRuns)

@@ -21,7 +21,9 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 	}
 	if f.manifestPath.valid && s.readFile == nil {
 		s.markUnsupported(f.manifestPath.node, "an autoscaler manifest without access to files; put its settings in the scenario")
-		a.Kind, a.Min, a.Max = "fixed", 1, maxClients
+		a.Kind = "fixed"
+		a.Min = 1
+		a.Max = maxClients
 		return a
 	}
 	if !f.kind.valid {
@@ -84,7 +86,8 @@ func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler
 	if f.kindInfo.CanScaleToZero {
 		defaultMin = 0
 	}
-	a.Min, a.Max = f.minMembers.orDefault(defaultMin), f.maxMembers.orDefault(f.kindInfo.DefaultMaxMembers)
+	a.Min = f.minMembers.orDefault(defaultMin)
+	a.Max = f.maxMembers.orDefault(f.kindInfo.DefaultMaxMembers)
 	if a.Kind == "fixed" {
 		a.Max = f.maxMembers.orDefault(a.Min)
 	}
@@ -188,7 +191,8 @@ func (f *rawAutoscaler) behaviorParams() (params []*node) {
 func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
 	r.Window = time.Duration(a.Parameters[prefix+"stabilization_window"] * float64(time.Second))
 	r.Select = selectPolicyByName(a.Words[prefix+"select_policy"])
-	members, share := int(a.Parameters[prefix+"pods"]), a.Parameters[prefix+"percent"]
+	members := int(a.Parameters[prefix+"pods"])
+	share := a.Parameters[prefix+"percent"]
 	switch countsGiven, shareGiven := f.hasParam(prefix+"pods"), f.hasParam(prefix+"percent"); {
 	case countsGiven && !shareGiven && members > 0:
 		share = 0
@@ -224,7 +228,8 @@ func (f *rawAutoscaler) overrideScalingRules(r *autoscale.ScalingRules, a *autos
 	if f.hasParam(prefix + "select_policy") {
 		r.Select = selectPolicyByName(a.Words[prefix+"select_policy"])
 	}
-	hasPods, hasPercent := f.hasParam(prefix+"pods"), f.hasParam(prefix+"percent")
+	hasPods := f.hasParam(prefix + "pods")
+	hasPercent := f.hasParam(prefix + "percent")
 	if hasPods && a.Parameters[prefix+"pods"] >= 1 || hasPercent && a.Parameters[prefix+"percent"] > 0 {
 		for i := range given.Policies {
 			given.Policies[i].Period = r.Policies[0].Period

@@ -89,7 +89,8 @@ func TestNewerAutoscalerParametersAreOmittedAtDefaults(t *testing.T) {
 		{"{kind: keda}", "{kind: keda, version: 2.20, metric_type: average_value, use_cached_metrics: false}"},
 		{"{kind: target_tracking, metric: cpu, target: 60 %, max: 4}", "{kind: target_tracking, metric: cpu, target: 60 %, max: 4, point: 60 s}"},
 	} {
-		without, with := mustParseAutoscaler(t, c[0]), mustParseAutoscaler(t, c[1])
+		without := mustParseAutoscaler(t, c[0])
+		with := mustParseAutoscaler(t, c[1])
 		if !reflect.DeepEqual(without, with) {
 			t.Errorf("%s is %+v, and %s is %+v", c[0], without, c[1], with)
 		}

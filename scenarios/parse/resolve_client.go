@@ -77,7 +77,9 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	p.ClientVersion = s.clientVersion(p.Client, f.clientVersion.orDefault(p.ClientVersion), s.clusterOfTopic(p.Topic))
 	catalog := s.producerCatalog(p)
 	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(catalog, f))
-	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, unmodelledSettingsOf(f.config.node)
+	p.Settings = settings
+	p.Options = f.clientOptions.val
+	p.OtherSettings = unmodelledSettingsOf(f.config.node)
 	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
 	if p.Client == scenario.Librdkafka && len(problems) == 0 {
 		problems = kafkaconfig.CheckLibrdkafkaProducer(&p.Config, p.OtherSettings)
@@ -134,7 +136,8 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 	if f.recordSize.valid {
 		return scenario.RecordSize{Mean: f.recordSize.val, P99: f.recordSize.val, Fixed: true}
 	}
-	mean, p99 := &f.recordSizeDistribution.val.mean, &f.recordSizeDistribution.val.p99
+	mean := &f.recordSizeDistribution.val.mean
+	p99 := &f.recordSizeDistribution.val.p99
 	size := scenario.RecordSize{Mean: mean.val, P99: p99.val}
 	if mean.valid && p99.valid {
 		// The 99th percentile of a lognormal distribution is at most exp(z²/2) = 14.97 times its
@@ -191,7 +194,9 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 		return g
 	}
 	var problems []scenario.Problem
-	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
+	g.Settings = f.config.val
+	g.ClientOptions = f.clientOptions.val
+	g.OtherSettings = append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
 	g.ClientVersion = s.clientVersion(g.Client, g.ClientVersion, g.Cluster)
 	g.Settings = g.Client.WithVersionDefaults(kafkaconfig.ConsumerScope, g.ClientVersion, g.Settings)
 	shareSettings := s.separateShareSettings(&g, v.node.Position)

@@ -15,9 +15,11 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	if g.Config.Rack == "" || len(s.problems) > 0 {
 		return
 	}
-	pos, c := f.config.node.Use("client.rack").Position, &s.spec.Clusters[g.Cluster]
+	pos := f.config.node.Use("client.rack").Position
+	c := &s.spec.Clusters[g.Cluster]
 	racks := slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
-	written, isRemote := formatSettingValue(g.Config.Rack), s.spec.RoundTripTime(g.Location, g.Cluster) > 0
+	written := formatSettingValue(g.Config.Rack)
+	isRemote := s.spec.RoundTripTime(g.Location, g.Cluster) > 0
 	if strings.ContainsAny(g.Config.Rack, "${") {
 		g.Config.Rack = kafkaconfig.OwnRack
 		s.unreadSettings = append(s.unreadSettings, scenario.Guess{
@@ -25,7 +27,8 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 		})
 	}
 	name := s.groupCatalog(g).OwnName("client.rack")
-	isOwn, correction := g.Config.Rack == kafkaconfig.OwnRack, ""
+	isOwn := g.Config.Rack == kafkaconfig.OwnRack
+	correction := ""
 	switch {
 	case len(racks) == 0:
 		correction = "Add racks: 3 to the cluster"

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -64,7 +64,8 @@ func (s *resolver) resolveClockValues() {
 		start = timeseries.ClockTime{}
 	}
 	for _, v := range s.clockValues {
-		n, at := v.dst.node, v.clock.TimeOfDaySince(start)
+		n := v.dst.node
+		at := v.clock.TimeOfDaySince(start)
 		if v.clock.Date != 0 && start.Date != 0 && !v.isDaily {
 			at = elapsedBetween(start, v.clock)
 		}

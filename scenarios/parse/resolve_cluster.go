@@ -14,7 +14,8 @@ import (
 func (s *resolver) resolveClusters() {
 	f := s.file
 	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // Give a scenario that has only services a default cluster with one broker.
-		f.cluster.node, f.cluster.valid = s.root, true
+		f.cluster.node = s.root
+		f.cluster.valid = true
 		f.cluster.val.brokerCount.set(s.root, 1)
 	}
 	switch {
@@ -50,12 +51,14 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 	f := &v.val
 	c := scenario.Cluster{Name: name, Strimzi: s.strimziNamesByCluster[name]}
 	s.fillLogsBeforePeak(f)
-	c.BalancedLeaders, c.FullLogs = f.isBalanced.val, f.hasFullLogs.val
+	c.BalancedLeaders = f.isBalanced.val
+	c.FullLogs = f.hasFullLogs.val
 	c.ObjectStore = f.objectStore.val.resolve()
 	s.resolveVersion(&c, f)
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		c.Settings, c.OtherSettings = withStrimziTLS(&c, f.config.val), unmodelledSettingsOf(f.config.node)
+		c.Settings = withStrimziTLS(&c, f.config.val)
+		c.OtherSettings = unmodelledSettingsOf(f.config.node)
 		if c.Version.IsKafka3() {
 			c.Settings = kafkaconfig.WithKafka3Defaults(c.Settings, c.OtherSettings, "Kafka "+c.Version.String())
 		}
@@ -252,7 +255,8 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		t.Settings, t.OtherSettings = f.config.val, unmodelledSettingsOf(f.config.node)
+		t.Settings = f.config.val
+		t.OtherSettings = unmodelledSettingsOf(f.config.node)
 		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
 		s.addProblems(cmp.Or(f.config.node, v.node), problems)
 	}

@@ -37,7 +37,8 @@ func TestResolvesTopicsAcrossClusters(t *testing.T) {
 			t.Errorf("producer %s goes to topics %d and %d, want %d and none", p.Name, to, back, 4+i)
 		}
 	}
-	router, indexer := &s.Groups[0], &s.Groups[2]
+	router := &s.Groups[0]
+	indexer := &s.Groups[2]
 	if router.Forward == nil || *router.Forward != 8 || router.Startup != 20*time.Second || indexer.Forward != nil {
 		t.Errorf("router %+v, indexer %+v", router, indexer)
 	}
@@ -110,7 +111,9 @@ func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}" + producer + "]\n" +
 			"consumers: [{group: g, topics: [t], members: 2, processing: {time: 1 ms}, forward: copy}, {group: h, topics: [t, copy], members: 1, processing: {time: 1 ms}}]\n"
 	}
-	plain, named, configured := mustParse(t, with("")), mustParse(t, with(", {name: g}")), mustParse(t, with(", {name: g, config: {max.block.ms: 1000}}"))
+	plain := mustParse(t, with(""))
+	named := mustParse(t, with(", {name: g}"))
+	configured := mustParse(t, with(", {name: g, config: {max.block.ms: 1000}}"))
 	if plain.SHA256 != named.SHA256 || plain.SHA256 == configured.SHA256 || len(configured.Producers) != 1 {
 		t.Errorf("hashes %s, %s and %s, producers %+v", plain.SHA256, named.SHA256, configured.SHA256, configured.Producers)
 	}

@@ -21,7 +21,8 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 	switch ratio := &f.compressionRatio; {
 	case !ratio.valid:
 	case p.Compression.Codec != "":
-		p.Config.CompressionRatio, p.Compression.RatioSourceLine = 1/ratio.val, ratio.node.Line
+		p.Config.CompressionRatio = 1 / ratio.val
+		p.Compression.RatioSourceLine = ratio.node.Line
 	case ratio.val != 1:
 		s.warn("compression_ratio_unused", ratio.node.Position,
 			"compression_ratio has no effect because producer %s does not compress; set %s in its config, or remove compression_ratio",

@@ -11,7 +11,8 @@ import (
 // that Kubernetes reports for a pod whose threads all compute. Each of them uses one core.
 func deriveBusyPodCPUUtilization(g *scenario.Group) {
 	p := g.Autoscaler.Parameters
-	requests, limits := p["requests"], p["limits"]
+	requests := p["requests"]
+	limits := p["limits"]
 	delete(p, "requests")
 	delete(p, "limits")
 	if requests == 0 { // Use the CPU limit as the missing request, as Kubernetes does (pkg/apis/core/v1/defaults.go).
@@ -84,7 +85,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 	if !f.membersPerPod.valid || f.membersPerPod.val == 1 {
 		return
 	}
-	pos, pods := f.membersPerPod.node.Position, f.memberCount.val
+	pos := f.membersPerPod.node.Position
+	pods := f.memberCount.val
 	imported := pos.ImportedFrom != ""
 	if imported {
 		pods = 1
@@ -95,7 +97,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 	const tooMany = "%s exceed the limit of %s consumers in a group"
 	switch size := scenario.FormatGroupSize(pods, pods, f.membersPerPod.val); {
 	case pods*f.membersPerPod.val <= maxClients:
-		g.Concurrency, g.MembersAreConsumers = f.membersPerPod.val, imported
+		g.Concurrency = f.membersPerPod.val
+		g.MembersAreConsumers = imported
 	case imported:
 		s.warnCaveat("concurrency_ignored", pos,
 			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, format.Int(maxClients))

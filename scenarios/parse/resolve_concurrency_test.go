@@ -74,7 +74,8 @@ func TestResolvesKafkaStreamsSettings(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{"app.properties": "max.warmup.replicas=5\nacceptable.recovery.lag=0"}
 	changed := kafkaconfig.DefaultStreamsConfig()
-	changed.MaxWarmups, changed.AcceptableLag = 5, 0
+	changed.MaxWarmups = 5
+	changed.AcceptableLag = 0
 	for keys, want := range map[string]scenario.StreamsConfig{
 		"":                                     {},
 		"framework: streams,":                  kafkaconfig.DefaultStreamsConfig(),

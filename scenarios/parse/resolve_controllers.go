@@ -52,7 +52,8 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 // from the default. A voters value written in the scenario is an error if it conflicts with the
 // broker or controller count. An imported value is capped or ignored instead.
 func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[int]) {
-	brokers, inline := len(c.Brokers), voters.valid && voters.node.ImportedFrom == ""
+	brokers := len(c.Brokers)
+	inline := voters.valid && voters.node.ImportedFrom == ""
 	switch {
 	case !voters.valid || brokers == 0:
 	case inline && c.Controllers > 0:
@@ -68,7 +69,8 @@ func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[
 // by swapped letters, or by one added or missing letter. A single replaced letter is not a typo,
 // because names such as eu-1a and eu-1b are common.
 func isLikelyTypo(known, name string) bool {
-	known, name = strings.ToLower(known), strings.ToLower(name)
+	known = strings.ToLower(known)
+	name = strings.ToLower(name)
 	mismatches := 0
 	for i := range min(len(known), len(name)) {
 		if known[i] != name[i] {

@@ -24,7 +24,8 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	if len(s.spec.Topics) == 0 { // Stop, because the lack of topics has already been reported.
 		return
 	}
-	from, to := s.spec.Clusters[out.Target.Cluster].Name, s.spec.Clusters[out.To].Name
+	from := s.spec.Clusters[out.Target.Cluster].Name
+	to := s.spec.Clusters[out.To].Name
 	route := [2]int{out.Target.Cluster, out.To}
 	if _, known := s.evacuationsByClusterPair[route]; !known {
 		s.evacuationsByClusterPair[route] = s.analyzeEvacuation(out)

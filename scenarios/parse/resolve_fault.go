@@ -16,7 +16,8 @@ func (s *resolver) resolveFaults() {
 	var raw []*rawFault
 	for i := range s.file.faults.val {
 		if v := &s.file.faults.val[i]; v.valid {
-			s.spec.Faults, raw = append(s.spec.Faults, s.resolveFault(v)), append(raw, &v.val)
+			s.spec.Faults = append(s.spec.Faults, s.resolveFault(v))
+			raw = append(raw, &v.val)
 		}
 	}
 	s.assignReassignmentBrokers(raw)
@@ -280,7 +281,8 @@ func (s *resolver) resolveEndpoint(text string, cluster int) (scenario.Target, e
 // NAME, and validates the new settings.
 func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {
 	f := &v.val
-	name, n := f.topic.val, f.topic.node
+	name := f.topic.val
+	n := f.topic.node
 	switch {
 	case f.topic.isSet() && f.target.isSet():
 		s.errorf(f.target.node.Position, "target and topic are both set; keep one")
@@ -291,7 +293,8 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 			s.errorf(f.target.node.Position, "target: a config_change cannot target %s; write topic: NAME", quantity.Quote(f.target.val))
 			return
 		}
-		name, n = words[1], f.target.node
+		name = words[1]
+		n = f.target.node
 	case !f.topic.isSet() && !f.target.isSet():
 		s.errorf(v.node.Position, "topic is missing in a config_change; add topic: NAME")
 		return
@@ -303,7 +306,8 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 		s.errorf(n.Position, "topic: %s %v", quantity.QuoteName(name), err)
 		return
 	}
-	out.Topic, out.Target.Cluster = topic, s.spec.Topics[topic].Cluster
+	out.Topic = topic
+	out.Target.Cluster = s.spec.Topics[topic].Cluster
 	if !s.hasTooManyProblems() {
 		_, problems := kafkaconfig.DecodeTopicConfig(s.spec.Topics[topic].Config, f.config.val)
 		s.addProblems(f.config.node, problems)
@@ -337,7 +341,9 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		s.errorf(f.topic.node.Position, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
 		return
 	}
-	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.newPartitionCount.val
+	out.Topic = topic
+	out.Target.Cluster = s.spec.Topics[topic].Cluster
+	out.Partitions = f.newPartitionCount.val
 	current := s.spec.Topics[topic].Partitions
 	for i := range s.spec.Faults {
 		before := &s.spec.Faults[i]

@@ -25,7 +25,8 @@ func TestDefaultFailurePresetAddsTypicalHardwareFailures(t *testing.T) {
 		"container": "own_hdd", "ci-runner": "own_hdd",
 	} {
 		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) + "  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
-		implicit, explicit := mustParse(t, text), mustParse(t, text+"  - {fleet: "+fleet+"}\n")
+		implicit := mustParse(t, text)
+		explicit := mustParse(t, text+"  - {fleet: "+fleet+"}\n")
 		if implicit.HasFailurePreset() || !explicit.HasFailurePreset() {
 			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, implicit.HasFailurePreset(), explicit.HasFailurePreset())
 		}
@@ -43,7 +44,8 @@ func TestDefaultFailurePresetAddsTypicalHardwareFailures(t *testing.T) {
 func TestWithFailureRatesMatchesRatesKeyInFile(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(fleetScenarioTemplate, "HARDWARE", "m7g.xlarge", 1)
-	likely, high := mustParse(t, text+"  - {fleet: aws_ebs}\n"), mustParse(t, text+"  - {fleet: aws_ebs, rates: high}\n")
+	likely := mustParse(t, text+"  - {fleet: aws_ebs}\n")
+	high := mustParse(t, text+"  - {fleet: aws_ebs, rates: high}\n")
 	got := likely.WithFailureRates(scenario.HighFailureRates)
 	if got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
 		t.Errorf("at high rates it is not the scenario with rates: high")
@@ -55,7 +57,8 @@ func TestWithFailureRatesMatchesRatesKeyInFile(t *testing.T) {
 	if noFleet.WithFailureRates(scenario.HighFailureRates) != noFleet {
 		t.Error("a scenario without a fleet is not itself at other rates")
 	}
-	fast, slow := likely.WithFailureRates(scenario.LowFailureRates).Clusters[0].ReReplicationRate(), high.Clusters[0].ReReplicationRate()
+	fast := likely.WithFailureRates(scenario.LowFailureRates).Clusters[0].ReReplicationRate()
+	slow := high.Clusters[0].ReReplicationRate()
 	if fast != 200e6 || slow != 50e6 {
 		t.Errorf("copies %v at low rates and %v at high ones, want 200 and 50 MB/s", fast, slow)
 	}

@@ -58,7 +58,8 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	merged := *entry
 	merged.val.name.val = g.Name
 	if g.Delivery == scenario.ExactlyOnce && !merged.val.transactions.valid {
-		merged.val.transactions.valid, merged.val.transactions.node = true, f.deliveryGuarantee.node
+		merged.val.transactions.valid = true
+		merged.val.transactions.node = f.deliveryGuarantee.node
 	}
 	if f.hasFramework.valid && p.Client == scenario.Java {
 		framework := frameworkByName(f.hasFramework.node.Text)

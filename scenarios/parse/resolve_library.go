@@ -53,7 +53,8 @@ func (s *resolver) warnAboutClientLibraries() {
 		check(s.producerCatalog(&s.spec.Producers[i]), s.spec.Producers[i].Settings, s.file.producers.val[i].node)
 	}
 	for i := range s.spec.Groups {
-		g, n := &s.spec.Groups[i], s.file.consumers.val[i].node
+		g := &s.spec.Groups[i]
+		n := s.file.consumers.val[i].node
 		if g.Writer != nil {
 			check(s.producerCatalog(g.Writer), g.Writer.Settings, n)
 		}

@@ -54,7 +54,8 @@ func (s *resolver) resolveLink(f *rawLink) {
 		s.errorf(f.between.node.Position, "between has %s; a link connects two clusters, such as between: [us, eu]", format.Count(len(f.between.val), "name"))
 		return
 	}
-	a, b := s.lookupRegion("between", &f.between.val[0]), s.lookupRegion("between", &f.between.val[1])
+	a := s.lookupRegion("between", &f.between.val[0])
+	b := s.lookupRegion("between", &f.between.val[1])
 	switch {
 	case a < 0 || b < 0 || !f.rtt.valid:
 	case a == b:
@@ -115,7 +116,8 @@ func (s *resolver) locateProducer(p *scenario.Producer, f *rawProducer) {
 // locateGroup sets the location of a group. By default, a group that forwards records across a link
 // runs next to its destination, as MirrorMaker 2 usually does.
 func (s *resolver) locateGroup(g *scenario.Group, f *rawConsumerGroup) {
-	region, destination := s.lookupRegion("location", &f.location), g.Cluster
+	region := s.lookupRegion("location", &f.location)
+	destination := g.Cluster
 	if len(s.problems) > 0 {
 		return
 	}

@@ -22,7 +22,8 @@ func firstLogCopy(s *scenario.Spec, cluster int) (at time.Duration, cause string
 		case f.Move != nil || f.Kind == scenario.DiskLoss || f.Process != nil && f.Process.Emptied > 0:
 			at, cause = f.At, "the "+f.Kind.String()
 		case s.Clusters[cluster].HasAutomaticBrokerReplacement() && f.Target.Kind != scenario.TargetGroupMember:
-			at, cause = f.At, "a replacement by the operator"
+			at = f.At
+			cause = "a replacement by the operator"
 		}
 	}
 	return at, cause

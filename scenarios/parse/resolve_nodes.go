@@ -34,12 +34,15 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	})
 	switch {
 	case pool < 0:
-		pool, s.nodePools = len(s.nodePools), append(s.nodePools, nodePool{f.poolName.val, g.Cluster, n, g.Name})
+		pool = len(s.nodePools)
+		s.nodePools = append(s.nodePools, nodePool{f.poolName.val, g.Cluster, n, g.Name})
 	case s.nodePools[pool].sharedSettings != n:
 		s.errorf(f.poolName.node.Position, "pool: group %s has different settings for the pool %s; use the same members, start, idle and evict_after in both, or another pool name",
 			s.nodePools[pool].firstGroupName, f.poolName.val)
 	}
-	n.Pool, n.Spare, n.Reserved = pool, f.spareNodes.val, f.isSpareReserved.val
+	n.Pool = pool
+	n.Spare = f.spareNodes.val
+	n.Reserved = f.isSpareReserved.val
 	switch {
 	case n.Reserved && n.Spare == 0 && f.spareNodes.isSet() == f.spareNodes.valid:
 		s.errorf(f.isSpareReserved.node.Position, "reserved: there are no spare nodes to reserve; set spare to 1 or more")

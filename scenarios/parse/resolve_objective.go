@@ -110,7 +110,8 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if err != nil {
 		return o, err
 	}
-	o.Metric, o.Op = m.canonicalText, op
+	o.Metric = m.canonicalText
+	o.Op = op
 	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
@@ -171,7 +172,9 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	if err != nil {
 		return o, err
 	}
-	o.Metric, o.Op, o.InnerOp = m.canonicalText, op, innerOp
+	o.Metric = m.canonicalText
+	o.Op = op
+	o.InnerOp = innerOp
 	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
@@ -235,10 +238,12 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	switch m.Unit {
 	case "s":
 		d, parseErr := quantity.DecodeDuration(text)
-		v, err = d.Seconds(), parseErr
+		v = d.Seconds()
+		err = parseErr
 	case "bytes":
 		size, parseErr := quantity.DecodeBytes(text)
-		v, err = float64(size), parseErr
+		v = float64(size)
+		err = parseErr
 	case "bytes/s":
 		v, err = quantity.DecodeByteRate(text)
 	case "ratio":
@@ -248,7 +253,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 		}
 	case "member-seconds", "node-seconds":
 		d, parseErr := quantity.DecodeDuration(text)
-		v, err = d.Seconds(), parseErr
+		v = d.Seconds()
+		err = parseErr
 	default:
 		number := text
 		if m.Unit != "" {
@@ -362,7 +368,8 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 	values := make(map[string]string)
 	for pair := range strings.SplitSeq(text, ",") {
 		label, name, ok := strings.Cut(pair, "=")
-		label, name = strings.TrimSpace(label), strings.TrimSpace(name)
+		label = strings.TrimSpace(label)
+		name = strings.TrimSpace(name)
 		switch {
 		case !ok || name == "":
 			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])

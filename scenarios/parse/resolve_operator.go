@@ -13,7 +13,8 @@ func (s *resolver) resolveOperators() {
 		if v == nil || !v.val.operator.valid {
 			continue
 		}
-		f, maxReplicationFactor := &v.val.operator.val, 2
+		f := &v.val.operator.val
+		maxReplicationFactor := 2
 		for t := range s.spec.Topics {
 			if s.spec.Topics[t].Cluster == i {
 				maxReplicationFactor = max(maxReplicationFactor, s.spec.Topics[t].ReplicationFactor)
@@ -22,7 +23,8 @@ func (s *resolver) resolveOperators() {
 		if f.replicationThrottle.isSet() && !f.brokerReplacementDelay.isSet() {
 			s.errorf(f.replicationThrottle.node.Position, "throttle applies only to brokers that the operator replaces; add a value such as replace_after: 10 min, or remove throttle")
 		}
-		strimzi, maxDown := f.usesStrimziRestart.val, maxReplicationFactor-1
+		strimzi := f.usesStrimziRestart.val
+		maxDown := maxReplicationFactor - 1
 		if strimzi && !f.brokerReplacementDelay.isSet() {
 			maxDown = maxBrokers // Set no limit, because Strimzi checks only the partitions of the broker that it restarts.
 		}

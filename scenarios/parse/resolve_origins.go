@@ -32,13 +32,15 @@ func (s *resolver) collectOrigins() {
 		s.spec.Sizes = append(s.spec.Sizes, size)
 	}
 	for i := range s.spec.Clusters {
-		c, f := &s.spec.Clusters[i], &s.rawClusterAt(i).val
+		c := &s.spec.Clusters[i]
+		f := &s.rawClusterAt(i).val
 		add(c.OverridePath(), "brokers", len(c.Brokers), f.brokerCount.node, f.brokerList.node)
 		add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
 		add(c.OverridePath(), "racks", len(slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })), f.rackCount.node, f.rackNames.node, f.brokerList.node)
 	}
 	for i := range s.spec.Topics {
-		t, f := &s.spec.Topics[i], &s.file.topics.val[i].val
+		t := &s.spec.Topics[i]
+		f := &s.file.topics.val[i].val
 		add("topics."+t.Name, "partitions", t.Partitions, f.partitions.node, f.assignment.node)
 		add("topics."+t.Name, "replication_factor", t.ReplicationFactor, f.replicationFactor.node, f.assignment.node)
 	}

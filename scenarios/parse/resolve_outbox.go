@@ -7,7 +7,8 @@ import (
 
 // resolveOutbox resolves the keys source and checkpoint_interval of a producer whose settings are known.
 func (s *resolver) resolveOutbox(p *scenario.Producer, f *rawProducer) {
-	p.HasOutbox, p.CheckpointInterval = f.hasOutbox.val, f.checkpointInterval.val
+	p.HasOutbox = f.hasOutbox.val
+	p.CheckpointInterval = f.checkpointInterval.val
 	if p.HasOutbox && p.Arrivals == scenario.SendAfterAck {
 		s.errorf(f.arrivalProcess.node.Position,
 			"arrivals: after_ack does not work with source: outbox, whose records are created without waiting for Kafka; remove one of the two")

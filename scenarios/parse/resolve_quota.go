@@ -29,7 +29,8 @@ func (s *resolver) resolveUsers() {
 			}
 		}
 		if f.name.valid {
-			s.userQuotas[f.name.val], s.userNames = q, append(s.userNames, f.name.val)
+			s.userQuotas[f.name.val] = q
+			s.userNames = append(s.userNames, f.name.val)
 		}
 	}
 	s.checkUniqueNames("user", names)

@@ -63,7 +63,8 @@ func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.Fault
 	}
 	if f.failureDistribution.valid || !f.failureDistribution.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
-			given, wanted := n.Use(key), slices.Contains(randomFaultKeys(distribution), key)
+			given := n.Use(key)
+			wanted := slices.Contains(randomFaultKeys(distribution), key)
 			if given == nil && wanted {
 				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s", key, randomFaultExample(distribution))
 			}
@@ -149,7 +150,8 @@ func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	if r.exponentialMean.isSet() {
 		return scenario.RandomDuration{Distribution: scenario.ExponentialDistribution, Mean: r.exponentialMean.val}
 	}
-	median, p99 := &r.lognormal.val.median, &r.lognormal.val.p99
+	median := &r.lognormal.val.median
+	p99 := &r.lognormal.val.p99
 	if median.valid && p99.valid && p99.val <= median.val {
 		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s", format.ExactDuration(p99.val), format.ExactDuration(median.val))
 	}

@@ -29,7 +29,8 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
 			id := len(c.Brokers) + 1
 			b := c.Brokers[id-2]
-			b.ID, b.Rack = id, racks[(id-1)%len(racks)]
+			b.ID = id
+			b.Rack = racks[(id-1)%len(racks)]
 			c.Brokers = append(c.Brokers, b)
 			c.Added++
 			added[f] = append(added[f], id)
@@ -42,7 +43,8 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 // the effect of earlier faults on the cluster; assignReassignmentBrokers handles that.
 func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultSyntax, cluster int) {
 	f := &v.val
-	out.Move, out.Duration = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f]}, scenario.Forever
+	out.Move = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f]}
+	out.Duration = scenario.Forever
 	if f.movesPerBroker.valid {
 		out.Move.MovesPerBroker = new(f.movesPerBroker.val)
 	}
@@ -68,7 +70,8 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 			s.errorf(name.node.Position, "topics: %s %v", quantity.QuoteName(name.val), err)
 			continue
 		}
-		out.Move.Topics, cluster = append(out.Move.Topics, topic), s.spec.Topics[topic].Cluster
+		out.Move.Topics = append(out.Move.Topics, topic)
+		cluster = s.spec.Topics[topic].Cluster
 	}
 	slices.Sort(out.Move.Topics)
 	out.Move.Topics = slices.Compact(out.Move.Topics)
@@ -157,7 +160,8 @@ func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, 
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
 		if t.Cluster == f.Target.Cluster && t.ReplicationFactor > replicas && (f.Move.Topics == nil || slices.Contains(f.Move.Topics, i)) {
-			name, replicas = t.Name, t.ReplicationFactor
+			name = t.Name
+			replicas = t.ReplicationFactor
 		}
 	}
 	if f.Kind != scenario.RemoveBroker {
@@ -165,7 +169,8 @@ func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, 
 	}
 	n := c.Config.OffsetsReplicationFactor
 	if n > replicas && c.CanCreateOffsetsTopic() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
-		name, replicas = "__consumer_offsets", n
+		name = "__consumer_offsets"
+		replicas = n
 	}
 	return name, replicas
 }

@@ -34,7 +34,9 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 		}
 	}
 	if out.Then == scenario.BlockAndRetry && out.Last == scenario.BlockAndRetry && len(out.Pauses) > 0 && slices.Max(out.Pauses) == 0 {
-		out.Pauses, out.Last = nil, 0 // Drop the retry settings, because endless retries without a backoff are the default.
+		// Drop the retry settings, because endless retries without a backoff are the default.
+		out.Pauses = nil
+		out.Last = 0
 	}
 	return out
 }
@@ -44,7 +46,8 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 // the group's framework: key or from its imported config file.
 func (s *resolver) resolveBackoffModes() {
 	for i := range s.spec.Groups {
-		g, key := &s.spec.Groups[i], &s.file.consumers.val[i].val.hasFramework
+		g := &s.spec.Groups[i]
+		key := &s.file.consumers.val[i].val.hasFramework
 		f := g.Processing.Failing
 		if f == nil || f.Then != scenario.BlockAndRetry || len(f.Pauses) == 0 || slices.Max(f.Pauses) == 0 {
 			continue

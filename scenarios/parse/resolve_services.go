@@ -101,11 +101,13 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: scenario.SendPerServiceCall, Client: entry.val.clientLibrary.orDefault(scenario.Java), Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
 		Rate: scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}, RecordSize: fixedRecordSize(defaultRequestSize), Keys: scenario.KeyDistribution{Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.zipfExponent.val},
 	}
-	entry.val.name.val, entry.node = v.Name, raw.node
+	entry.val.name.val = v.Name
+	entry.node = raw.node
 	s.resolveSessions(&p, &entry.val)
 	s.resolveProducerConfig(&p, &entry)
 	index := len(s.spec.Producers)
-	s.spec.Producers, s.file.producers.val = append(s.spec.Producers, p), append(s.file.producers.val, entry)
+	s.spec.Producers = append(s.spec.Producers, p)
+	s.file.producers.val = append(s.file.producers.val, entry)
 	s.producerIndexByName[v.Name] = index
 	return &index
 }
@@ -116,7 +118,8 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
 	for _, i := range s.spec.ReachablePublishingServices(q.EntryServices()...) {
 		if p := &s.spec.Producers[*s.spec.Services[i].Publishes]; isZeroRate(&p.Rate) {
-			p.Rate, p.RecordSize = q.Rate, q.RecordSize
+			p.Rate = q.Rate
+			p.RecordSize = q.RecordSize
 			s.checkRecordSizeLimit(f, p)
 		}
 	}
@@ -137,7 +140,8 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 		return scenario.ServiceTime{Distribution: scenario.FixedDistribution, Time: f.serviceTime.val}
 	}
 	l := &f.timeDistribution.val
-	byMedian, byMean := l.median.isSet() || l.p99.isSet(), l.mean.isSet() || l.distribution.isSet()
+	byMedian := l.median.isSet() || l.p99.isSet()
+	byMean := l.mean.isSet() || l.distribution.isSet()
 	switch {
 	case byMedian == byMean || byMedian && !(l.median.isSet() && l.p99.isSet()) || byMean && !l.mean.isSet():
 		s.errorf(f.timeDistribution.node.Position, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
@@ -168,7 +172,8 @@ func (s *resolver) checkServiceCycles() {
 		if slices.ContainsFunc(all[i].Calls, hasCycle) {
 			return true
 		}
-		path, done[i] = path[:len(path)-1], true
+		path = path[:len(path)-1]
+		done[i] = true
 		return false
 	}
 	for i := range all {
@@ -223,7 +228,8 @@ func (s *resolver) resolveServiceTarget(t scenario.Target, w parsedTarget) (scen
 	if instances := s.spec.Services[i].Instances; w.idOrIndex > instances {
 		return t, fmt.Errorf("does not exist; the instances of %s are 1 to %d", w.name, instances)
 	}
-	t.Service, t.Node = i, w.idOrIndex
+	t.Service = i
+	t.Node = w.idOrIndex
 	return t, nil
 }
 

@@ -70,7 +70,8 @@ func (s *resolver) resolveWindows(f *rawConsumerGroup) *scenario.Windows {
 // checkWindowInputs reports groups with windows that receive records without a session.
 func (s *resolver) checkWindowInputs() {
 	for i := range s.spec.Groups {
-		g, n := &s.spec.Groups[i], s.file.consumers.val[i].val.windows.node
+		g := &s.spec.Groups[i]
+		n := s.file.consumers.val[i].val.windows.node
 		if g.Windows == nil {
 			continue
 		}

@@ -58,7 +58,8 @@ func (s *resolver) resolveShareGroup(g *scenario.Group, f *rawConsumerGroup, set
 	if !g.IsShareGroup() {
 		return nil
 	}
-	cluster, pos := &s.spec.Clusters[g.Cluster], f.protocol.node.Position
+	cluster := &s.spec.Clusters[g.Cluster]
+	pos := f.protocol.node.Position
 	problems := g.Config.ApplyShareSettings(&cluster.Config.Share, settings)
 	g.Settings = append(g.Settings, settings...)
 	if conflict := shareGroupConflict(g, f); conflict != "" {
@@ -77,7 +78,9 @@ func (s *resolver) resolveShareGroup(g *scenario.Group, f *rawConsumerGroup, set
 		g.Config.Share.Explicit = true
 	case !g.Config.Share.Explicit && x.Then == scenario.BlockAndRetry:
 		s.addCaveat(pos, "group %s skips failed records, because implicit acknowledgement accepts every record of a poll; set %s: explicit to retry them", g.Name, kafkaconfig.ShareAcknowledgementMode)
-		x.Then, x.Pauses, x.Last = scenario.SkipRecord, nil, 0
+		x.Then = scenario.SkipRecord
+		x.Pauses = nil
+		x.Last = 0
 	}
 	return problems
 }

@@ -21,7 +21,8 @@ func TestShareGroupSettingsOverrideTheClusters(t *testing.T) {
 		t.Errorf("the group has %+v", c)
 	}
 	for protocol, differs := range map[string]bool{"protocol: share, ": true, "protocol: eager, ": false} {
-		with, without := mustParse(t, shareScenario(cluster, protocol+group)), mustParse(t, shareScenario("", protocol))
+		with := mustParse(t, shareScenario(cluster, protocol+group))
+		without := mustParse(t, shareScenario("", protocol))
 		if (with.SHA256 != without.SHA256) != differs {
 			t.Errorf("with %sthe share settings change the hash: %v", protocol, !differs)
 		}

@@ -175,7 +175,8 @@ func (s *resolver) resolveTargetInCluster(t scenario.Target, w parsedTarget) (sc
 		}
 		t.Node = w.idOrIndex
 	case scenario.TargetController:
-		first, last := scenario.FirstControllerID, scenario.FirstControllerID+c.Controllers-1
+		first := scenario.FirstControllerID
+		last := scenario.FirstControllerID + c.Controllers - 1
 		if c.Controllers == 0 {
 			first, last = 1, len(c.Brokers)
 		}
@@ -213,7 +214,9 @@ func (s *resolver) resolveReplicaTarget(t scenario.Target, w parsedTarget, clust
 	if partitions > 0 && w.idOrIndex >= partitions {
 		return t, fmt.Errorf("does not exist; the partitions of %s are 0 to %d", w.name, partitions-1)
 	}
-	t.Topic, t.Partition, t.Cluster = topic, w.idOrIndex, s.spec.Topics[topic].Cluster
+	t.Topic = topic
+	t.Partition = w.idOrIndex
+	t.Cluster = s.spec.Topics[topic].Cluster
 	return t, nil
 }
 
@@ -233,7 +236,9 @@ func (s *resolver) resolveMemberTarget(t scenario.Target, w parsedTarget) (scena
 	if maxMembers > 0 && w.idOrIndex > maxMembers {
 		return t, fmt.Errorf("does not exist; the members of %s are 1 to %d", w.name, maxMembers)
 	}
-	t.Group, t.Node, t.Cluster = i, w.idOrIndex, g.Cluster
+	t.Group = i
+	t.Node = w.idOrIndex
+	t.Cluster = g.Cluster
 	return t, nil
 }
 

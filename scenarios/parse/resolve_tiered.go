@@ -52,7 +52,8 @@ func (s *resolver) checkTieredTopics() {
 	}
 	slices.SortStableFunc(changes, func(a, b int) int { return cmp.Compare(s.spec.Faults[a].At, s.spec.Faults[b].At) })
 	for _, i := range changes {
-		f, n := &s.spec.Faults[i], s.file.faults.val[i].node
+		f := &s.spec.Faults[i]
+		n := s.file.faults.val[i].node
 		wasTiered := configs[f.Topic].IsTiered()
 		f.ApplyConfigChange(&configs[f.Topic])
 		check(f.Topic, n)

@@ -77,7 +77,8 @@ func burstFactorAt(bursts []scenario.Burst, t time.Duration) float64 {
 // BusiestTime returns the first time after the warmup at which producers and requests send about the most bytes.
 func BusiestTime(spec *scenario.Spec) time.Duration {
 	const samples, tolerance = 1440, 0.999
-	all, times := offeredLoadsOf(spec), []time.Duration{spec.Warmup}
+	all := offeredLoadsOf(spec)
+	times := []time.Duration{spec.Warmup}
 	for k := range samples {
 		times = append(times, spec.Duration/samples*time.Duration(k))
 	}
@@ -107,14 +108,19 @@ func startOfBusiestPeriod(spec *scenario.Spec, length time.Duration) (start time
 	if latest <= 0 {
 		return 0
 	}
-	all, busiest, step, most := offeredLoadsOf(spec), BusiestTime(spec), length/samples, -1.0
+	all := offeredLoadsOf(spec)
+	busiest := BusiestTime(spec)
+	step := length / samples
+	most := -1.0
 	for k := range samples {
-		from, bytes := min(latest, max(spec.Warmup, busiest-time.Duration(k)*step)), 0.0
+		from := min(latest, max(spec.Warmup, busiest-time.Duration(k)*step))
+		bytes := 0.0
 		for i := range samples {
 			bytes += all.byteRateAt(from + time.Duration(i)*step + step/2)
 		}
 		if bytes > most*tolerance {
-			start, most = from, bytes
+			start = from
+			most = bytes
 		}
 	}
 	return start

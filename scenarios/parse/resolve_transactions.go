@@ -34,7 +34,8 @@ func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGro
 		if f.commitMode.valid && !commitsFirst {
 			s.errorf(f.commitMode.node.Position, "commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
 		}
-		g.Commit, g.Delivery = scenario.CommitBeforeProcessing, scenario.AtMostOnce
+		g.Commit = scenario.CommitBeforeProcessing
+		g.Delivery = scenario.AtMostOnce
 	case scenario.AtLeastOnce:
 		if commitsFirst {
 			s.errorf(f.commitMode.node.Position, "commit: before_processing skips records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them")
@@ -46,7 +47,8 @@ func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGro
 		if !f.forwardTarget.val.topic.isSet() {
 			s.errorf(f.deliveryGuarantee.node.Position, "delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
 		}
-		g.Commit, g.Delivery = scenario.CommitAfterEachPoll, scenario.ExactlyOnce
+		g.Commit = scenario.CommitAfterEachPoll
+		g.Delivery = scenario.ExactlyOnce
 	}
 }
 

@@ -19,7 +19,8 @@ const needsNewerKafka diag.Kind = "setting_needs_newer_kafka"
 // resolveVersion sets a cluster's version and the features that depend on it.
 func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	kafka := &f.kafkaVersion
-	c.Version, c.UsesZooKeeper = kafka.orDefault(scenario.V43), slices.Contains(s.zooKeeperClusters, c.Name)
+	c.Version = kafka.orDefault(scenario.V43)
+	c.UsesZooKeeper = slices.Contains(s.zooKeeperClusters, c.Name)
 	c.HasZooKeeperSession = c.Version.IsKafka3() && slices.Contains(s.zooKeeperSessions, c.Name)
 	if c.Version == scenario.V37 && !strings.HasPrefix(strings.TrimSpace(kafka.node.Text), c.Version.String()) {
 		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
@@ -94,7 +95,8 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 		wasEnabled, *isEnabled = wasEnabled || *isEnabled, *isEnabled && !usesKRaft
 		i := slices.IndexFunc(settings, func(x scenario.Setting) bool { return x.Name == uncleanElectionSetting })
 		if i >= 0 && usesKRaft {
-			settings[i].Status, settings[i].Reason = kafkaconfig.NoEffectOnResults, "It "+reason
+			settings[i].Status = kafkaconfig.NoEffectOnResults
+			settings[i].Reason = "It " + reason
 		}
 	}
 	limit(&c.Config.OffsetsUncleanElection, c.Settings)
@@ -107,7 +109,8 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 		f := &s.spec.Faults[i]
 		for k, change := range f.Change {
 			if f.Target.Cluster == cluster && change.Name == uncleanElectionSetting && strings.EqualFold(strings.TrimSpace(change.Value), "true") {
-				wasEnabled, f.Change[k].Value = true, strconv.FormatBool(!usesKRaft)
+				wasEnabled = true
+				f.Change[k].Value = strconv.FormatBool(!usesKRaft)
 			}
 		}
 	}

@@ -96,7 +96,8 @@ func (s *resolver) warnCaveat(kind diag.Kind, pos position, format string, args 
 // majority. A single controller is assumed to be deliberate, unless the scenario has a rack_loss
 // fault.
 func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[rawCluster]) {
-	racks, voters := c.AllRacks(), c.VoterCount()
+	racks := c.AllRacks()
+	voters := c.VoterCount()
 	if len(racks) < 2 || voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		return
 	}

@@ -60,7 +60,8 @@ func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAut
 func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
 	all, largest := s.partitionCounts(g)
-	usable, maxMembers := all, a.Max
+	usable := all
+	maxMembers := a.Max
 	if g.Config.Assignor == scenario.RangeAssignor {
 		usable = largest // The range assignor starts each topic at the first member, so the largest topic sets the limit.
 	}
@@ -96,7 +97,8 @@ func isCappedByPartitions(a *autoscale.Config) bool {
 // its largest topic.
 func (s *resolver) partitionCounts(g *scenario.Group) (all, largest int) {
 	for _, t := range g.Topics {
-		all, largest = all+s.spec.Topics[t].Partitions, max(largest, s.spec.Topics[t].Partitions)
+		all += s.spec.Topics[t].Partitions
+		largest = max(largest, s.spec.Topics[t].Partitions)
 	}
 	return all, largest
 }
@@ -175,7 +177,8 @@ func minCurveRate(c *scenario.RateCurve) float64 {
 // autoscaler adds consumers slowly or never.
 func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
-	capacity, unit := 1.0, "%"
+	capacity := 1.0
+	unit := "%"
 	if busyUtilization, known := a.Parameters["busy_shows"]; known {
 		capacity = busyUtilization
 	}
@@ -183,14 +186,18 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 		capacity *= a.CPUUsage(1, float64(p.Time)/float64(p.TotalTimePerRecord()))
 	}
 	if a.Metric == "records_per_second" && g.Processing.TotalTimePerRecord() > 0 {
-		capacity, unit = float64(g.Processing.Threads*g.ConsumersPerPod())*float64(time.Second)/float64(g.Processing.TotalTimePerRecord()), "/s"
+		capacity = float64(g.Processing.Threads*g.ConsumersPerPod()) * float64(time.Second) / float64(g.Processing.TotalTimePerRecord())
+		unit = "/s"
 	} else if a.Metric != "cpu" {
 		return
 	}
-	name, target, trigger := "target", a.Target, a.Target
+	name := "target"
+	target := a.Target
+	trigger := a.Target
 	switch a.Kind {
 	case "threshold":
-		name, target = "scale_up_above", a.Parameters["scale_up_above"]
+		name = "scale_up_above"
+		target = a.Parameters["scale_up_above"]
 		trigger = target
 	case "hpa":
 		trigger = target * (1 + a.Parameters["tolerance"])

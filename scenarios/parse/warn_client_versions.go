@@ -25,7 +25,8 @@ func (s *resolver) warnAboutIncompatibleClients() {
 		check(s.producerCatalog(p), p.OtherSettings, s.clusterOfTopic(p.Topic), s.file.producers.val[i].node)
 	}
 	for i := range s.spec.Groups {
-		g, n := &s.spec.Groups[i], s.file.consumers.val[i].node
+		g := &s.spec.Groups[i]
+		n := s.file.consumers.val[i].node
 		check(s.groupCatalog(g), g.OtherSettings, g.Cluster, n)
 		if w := g.Writer; w != nil {
 			check(s.producerCatalog(w), w.OtherSettings, s.clusterOfTopic(w.Topic), n)
@@ -49,7 +50,9 @@ func describeIncompatibility(c *kafkaconfig.ClientCatalog, otherSettings []scena
 	if len(rows) == 0 {
 		return ""
 	}
-	row, verb, release := rows[len(rows)-1], "may not", kafka.String()
+	row := rows[len(rows)-1]
+	verb := "may not"
+	release := kafka.String()
 	if row.IsCertain(isGroup) {
 		verb = "does not"
 	} else if row.IsOnlyIn400 {

@@ -32,7 +32,8 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 
 // warnAboutRetryBackoff warns about blocking retries that wait for max.poll.interval.ms or longer.
 func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
-	f, limit := g.Processing.Failing, g.Config.MaxPollInterval
+	f := g.Processing.Failing
+	limit := g.Config.MaxPollInterval
 	if f == nil || f.Then != scenario.BlockAndRetry || limit == scenario.Forever {
 		return
 	}
@@ -42,7 +43,8 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 		if total > 0 && total >= f.Lasts && !calls {
 			break // Stop adding backoffs, because the record would have succeeded by now.
 		}
-		longest, total = max(longest, pause), total+pause
+		longest = max(longest, pause)
+		total += pause
 	}
 	name := s.groupCatalog(g).OwnName("max.poll.interval.ms")
 	fix := "raise " + name + ", shorten retries.after, or use on_failure: retry_topic"

@@ -34,7 +34,8 @@ func (s *resolver) warnAboutGroupSwitch(fault int, pos position) {
 
 // warnAboutFailover warns about what a group does not find on its standby.
 func (s *resolver) warnAboutFailover(x *scenario.Failover, pos position) {
-	g, standby := &s.spec.Groups[x.Group], s.spec.Clusters[x.Cluster].Name
+	g := &s.spec.Groups[x.Group]
+	standby := s.spec.Clusters[x.Cluster].Name
 	unmirrored := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.MirrorOf(t, x.Cluster) < 0 })
 	if unmirrored >= 0 && s.spec.Faults[x.Fault].Switch.Offsets == scenario.TranslatedOffsets {
 		s.warn("switch_without_checkpoints", pos,
@@ -59,7 +60,8 @@ func (s *resolver) warnAboutFailover(x *scenario.Failover, pos position) {
 
 // warnAboutAmbiguousMirror warns if only the order of the groups decides in which topic a group resumes.
 func (s *resolver) warnAboutAmbiguousMirror(x *scenario.Failover, pos position) {
-	groups, topics := s.spec.Groups, s.spec.Topics
+	groups := s.spec.Groups
+	topics := s.spec.Topics
 	for k, t := range groups[x.Group].Topics {
 		candidates := s.spec.MirrorCandidates(t, x.Cluster)
 		if i := slices.IndexFunc(candidates, func(g int) bool { return *groups[g].Forward != x.Topics[k] }); i >= 0 {

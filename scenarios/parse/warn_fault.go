@@ -97,7 +97,8 @@ const rareFaultThreshold = 0.1
 
 // warnAboutRareFaults warns about random faults that occur in few or none of the runs.
 func (s *resolver) warnAboutRareFaults() {
-	expected, first := 0.0, -1
+	expected := 0.0
+	first := -1
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
 		if f.Process == nil {

@@ -31,7 +31,8 @@ func (s *resolver) warnAboutVacuousObjectives() {
 // metrics exclude the warm-up. A fault that outlasts the warm-up is exempt if it starts at time 0
 // or has an ongoing effect.
 func (s *resolver) warnAboutFaultInWarmup(fault int) {
-	f, warmup := &s.spec.Faults[fault], s.spec.Warmup
+	f := &s.spec.Faults[fault]
+	warmup := s.spec.Warmup
 	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {
 		return
 	}

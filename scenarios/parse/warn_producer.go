@@ -87,7 +87,8 @@ func (s *resolver) warnAboutTraceStartTimes() {
 	var first timeseries.ClockTime
 	name := ""
 	for i := range s.spec.Producers {
-		startTime, file := s.spec.Producers[i].Rate.StartClockTime, &s.file.producers.val[i].val.rateCurve.val.traceFile
+		startTime := s.spec.Producers[i].Rate.StartClockTime
+		file := &s.file.producers.val[i].val.rateCurve.val.traceFile
 		if startTime == "" {
 			continue
 		}
@@ -96,7 +97,8 @@ func (s *resolver) warnAboutTraceStartTimes() {
 			continue
 		}
 		if name == "" {
-			first, name = m, file.val
+			first = m
+			name = file.val
 		}
 		offset := m.TimeOfDaySince(first)
 		if m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {

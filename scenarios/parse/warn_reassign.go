@@ -20,7 +20,8 @@ type replicaLayout struct {
 }
 
 func approximateReplicaLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
-	brokers, next := len(s.Clusters[cluster].InitialBrokers()), 0
+	brokers := len(s.Clusters[cluster].InitialBrokers())
+	next := 0
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		if t.Cluster != cluster {
@@ -33,7 +34,8 @@ func approximateReplicaLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
 			for k := range replicas {
 				replicas[k] = (next+k)%brokers + 1
 			}
-			l.replicasByPartition, next = append(l.replicasByPartition, replicas), next+1
+			l.replicasByPartition = append(l.replicasByPartition, replicas)
+			next++
 		}
 	}
 	return l
@@ -69,11 +71,13 @@ func (t *throttledTraffic) addReplacedBroker(l *replicaLayout, inflow []float64,
 // addReassignment adds the traffic of the partitions that a fault moves at once, and applies the
 // whole reassignment to l.
 func (t *throttledTraffic) addReassignment(s *scenario.Spec, f *scenario.Fault, l *replicaLayout, inflow []float64) {
-	before, after := slices.Clone(l.replicasByPartition), scenario.PlanReassignment(s, f, l.replicasByPartition, l.topicIndexByPartition)
+	before := slices.Clone(l.replicasByPartition)
+	after := scenario.PlanReassignment(s, f, l.replicasByPartition, l.topicIndexByPartition)
 	var moving []int
 	for p, to := range after {
 		if to != nil {
-			moving, l.replicasByPartition[p] = append(moving, p), to
+			moving = append(moving, p)
+			l.replicasByPartition[p] = to
 		}
 	}
 	if limit := f.Move.MovesPerBroker; limit != nil {
@@ -119,9 +123,11 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 }
 
 func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, throttle float64) {
-	needs, reason := slices.Max(t.receiveRateByBroker), "a broker receives %s of new records for the replicas that it must copy"
+	needs := slices.Max(t.receiveRateByBroker)
+	reason := "a broker receives %s of new records for the replicas that it must copy"
 	if sends := slices.Max(t.sendRateByBroker); sends > needs {
-		needs, reason = sends, "a leader sends %s of new records for the moving partitions, and traffic to in-sync replicas counts against the throttle too"
+		needs = sends
+		reason = "a leader sends %s of new records for the moving partitions, and traffic to in-sync replicas counts against the throttle too"
 	}
 	if throttle <= needs {
 		s.warnCaveat(diag.ThrottleTooLow, *pos,
@@ -159,7 +165,8 @@ func predictFullDisk(spec *scenario.Spec, cluster int) (full *scenario.Broker, a
 	if !spec.HasDiskCapacityLimit() {
 		return nil, 0, ""
 	}
-	l, inflow := approximateReplicaLayout(spec, cluster), spec.PriorWriteRatesByTopic()
+	l := approximateReplicaLayout(spec, cluster)
+	inflow := spec.PriorWriteRatesByTopic()
 	var from time.Duration
 	for _, i := range append(spec.ReplicaMoveFaultIndexes(cluster), -1) {
 		until := 100 * scenario.Year
@@ -199,7 +206,8 @@ func firstFullDisk(s *scenario.Spec, cluster int, l *replicaLayout, inflow []flo
 	for before := time.Duration(0); full != nil && at-before > at/1000+1; {
 		middle := before + (at-before)/2
 		if b := fullAt(middle); b != nil {
-			full, at = b, middle
+			full = b
+			at = middle
 		} else {
 			before = middle
 		}

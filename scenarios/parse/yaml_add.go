@@ -32,9 +32,12 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 		case e.Value.Kind != listNode:
 			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, describeNode(e.Value))
 		case existing == nil:
-			root.Entries, addedAny = append(root.Entries, e), true
+			root.Entries = append(root.Entries, e)
+			addedAny = true
 		default:
-			existing.Kind, existing.Items, addedAny = listNode, append(existing.Items, e.Value.Items...), true
+			existing.Kind = listNode
+			existing.Items = append(existing.Items, e.Value.Items...)
+			addedAny = true
 		}
 	}
 	if !addedAny && len(r.problems) == 0 {

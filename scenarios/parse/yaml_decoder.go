@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -25,7 +25,11 @@ type yamlValue[T any] struct {
 	valid bool
 }
 
-func (v *yamlValue[T]) set(n *node, val T) { v.val, v.node, v.valid = val, n, true }
+func (v *yamlValue[T]) set(n *node, val T) {
+	v.val = val
+	v.node = n
+	v.valid = true
+}
 
 // orDefault returns the value, or fallback if the key is absent or invalid.
 func (v *yamlValue[T]) orDefault(fallback T) T {

@@ -244,7 +244,8 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 				if _, err := quantity.DecodeName(e.Key); err != nil {
 					r.errorf(e.Position, "%s: the name %s %v", label, quantity.Quote(e.Key), err)
 				}
-				dst.val[i].name, dst.val[i].pos = e.Key, e.Position
+				dst.val[i].name = e.Key
+				dst.val[i].pos = e.Position
 				mapDecoder(&dst.val[i].value, schemaOf).decode(r, e.Key, e.Value)
 			}
 		},

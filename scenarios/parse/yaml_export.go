@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Tree returns the YAML tree of a scenario file with o.Overrides applied, without validating the
@@ -51,7 +51,8 @@ func areAliases(a, b string) bool {
 // expandOverriddenCopies replaces each list entry whose copies differ with one entry per copy. A repeated
 // client refers to a repeated topic by its pattern, so expanding a topic expands all entries.
 func expandOverriddenCopies(root *node) {
-	topicPatterns, expandsAll := map[string]bool{}, false
+	topicPatterns := map[string]bool{}
+	expandsAll := false
 	for _, topic := range cmp.Or(root.Get("topics"), &node{}).Items {
 		topicPatterns[entryName(topic)] = topic.Get("count") != nil
 		expandsAll = expandsAll || len(annotationOf(topic).overriddenCopies) > 0

@@ -190,7 +190,8 @@ func examplesInDescription(description string) (examples []string) {
 	for _, match := range regex.Cached(`such as ([^,;(\[{]+?)(?:[,;]| or | \(|$)`).FindAllStringSubmatch(description, -1) {
 		examples = append(examples, match[1])
 	}
-	depth, start := 0, 0
+	depth := 0
+	start := 0
 	for i, c := range description {
 		switch c {
 		case '[', '{':

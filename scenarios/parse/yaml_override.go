@@ -21,7 +21,8 @@ import (
 // with [ or { is parsed as YAML; any other value is taken literally.
 func OverrideFlag(text string) (scenario.Override, error) {
 	path, v, ok := strings.Cut(text, "=")
-	path, v = strings.TrimSpace(path), strings.TrimSpace(v)
+	path = strings.TrimSpace(path)
+	v = strings.TrimSpace(v)
 	switch {
 	case !ok:
 		return scenario.Override{}, errors.New("the = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
@@ -71,7 +72,8 @@ func ApplyToWrittenKey(root *yamltree.Node, o scenario.Override) (old, value *ya
 
 // apply applies the parser's i-th override, and returns its value, or nil if it is malformed.
 func (w *overrideWalker) apply(i int) *node {
-	r, o := w.parser, w.parser.overrides[i]
+	r := w.parser
+	o := w.parser.overrides[i]
 	w.pos = position{Line: -i - 1, OverridePath: o.Path}
 	replacement := r.parseOverrideValue(o, w.pos)
 	if replacement == nil {
@@ -99,7 +101,8 @@ func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 	for _, quote := range []string{`"`, `'`} {
 		inner, ok := strings.CutPrefix(o.Value, quote)
 		if inner, ended := strings.CutSuffix(inner, quote); ok && ended {
-			n.Text, n.Quoted = inner, true
+			n.Text = inner
+			n.Quoted = true
 		}
 	}
 	return n
@@ -126,7 +129,8 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 	case listNode:
 		w.setInList(n, path, v)
 	case emptyNode: // Turn an empty value into a map, so that the path can continue below it.
-		n.Kind, n.Position = mapNode, w.pos
+		n.Kind = mapNode
+		n.Position = w.pos
 		w.setInMap(n, path, v)
 	case scalarNode:
 		if key := shorthandKey(w.visitedPath); key != "" && !w.expandsNothing {
@@ -172,12 +176,16 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
 	last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]
 	if last == "config" && !n.Get(key).IsMap() || last == "client_options" || last == "hardware" || last == "features" {
-		key, rest, deeper = path, "", false
+		key = path
+		rest = ""
+		deeper = false
 	}
 	for _, e := range n.Entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
 		if len(e.Key) > len(key) && strings.HasPrefix(path, e.Key) {
 			if after, dotted := strings.CutPrefix(path[len(e.Key):], "."); dotted || after == "" {
-				key, rest, deeper = e.Key, after, dotted
+				key = e.Key
+				rest = after
+				deeper = dotted
 			}
 		}
 	}
@@ -191,7 +199,9 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 			return
 		default:
 			v.Annotation = annotation{replaced: e.Value}
-			w.replaced, e.Position, e.Value = e.Value, w.pos, v
+			w.replaced = e.Value
+			e.Position = w.pos
+			e.Value = v
 			return
 		}
 	}
@@ -243,9 +253,11 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 			w.parser.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, listEntryHint("", f.entryNames, len(n.Items)))
 			return
 		}
-		f.index, f.nameLength = index, len(number)
+		f.index = index
+		f.nameLength = len(number)
 	}
-	item, name := n.Items[f.index], path[:f.nameLength]
+	item := n.Items[f.index]
+	name := path[:f.nameLength]
 	if f.copyNumber > 0 {
 		w.isDeferred = !w.canChangeSingleCopy
 		if w.isDeferred {
@@ -264,7 +276,8 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	case f.copyNumber > 0:
 		*item = *v
 	default:
-		w.replaced, n.Items[f.index] = item, v
+		w.replaced = item
+		n.Items[f.index] = v
 	}
 }
 
@@ -297,11 +310,15 @@ func matchListItem(n *node, path string) listItemMatch {
 		}
 		f.entryNames = append(f.entryNames, name)
 		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.nameLength {
-			f.index, f.nameLength, f.copyNumber = i, len(name), 0
+			f.index = i
+			f.nameLength = len(name)
+			f.copyNumber = 0
 		}
 		number, length := matchCopyInOverridePath(path, name)
 		if number > 0 && length > f.nameLength && item.Use("count") != nil {
-			f.index, f.nameLength, f.copyNumber = i, length, number
+			f.index = i
+			f.nameLength = length
+			f.copyNumber = number
 		}
 	}
 	return f

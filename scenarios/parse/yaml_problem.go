@@ -72,7 +72,8 @@ func excerptLine(line string, column int) (string, int) {
 	}
 	text := string(runes[start:min(len(runes), start+width)])
 	if start > 0 {
-		text, column = "…"+text, column+1
+		text = "…" + text
+		column++
 	}
 	return strings.TrimRight(text, " "), column - start
 }

@@ -94,7 +94,9 @@ func (s repeatableList[T]) expandCopy(r *parser, label string, template *yamlVal
 	if overridden != nil && a.count.valid && a.count.val != shared.count.val {
 		r.errorf(a.count.node.Position, "count cannot be set for a single copy; use the name with the * in the path")
 	}
-	a.copyNumber, a.copyCount, a.namePattern = k, shared.count.val, pattern.val
+	a.copyNumber = k
+	a.copyCount = shared.count.val
+	a.namePattern = pattern.val
 	name.val = nameOfCopy(name.val, k)
 	return result
 }

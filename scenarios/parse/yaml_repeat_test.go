@@ -29,7 +29,9 @@ func TestCountKeyExpandsToNumberedEntries(t *testing.T) {
 		t.Fatalf("%d topics, %d producers, %d groups; want 31 of each", len(s.Topics), len(s.Producers), len(s.Groups))
 	}
 	for i := range 30 {
-		topic, producer, group := &s.Topics[i], &s.Producers[i], &s.Groups[i]
+		topic := &s.Topics[i]
+		producer := &s.Producers[i]
+		group := &s.Groups[i]
 		if topic.Name != fmt.Sprintf("events-%d", i+1) || topic.Partitions != 24 {
 			t.Errorf("topic %d is %+v", i, topic)
 		}

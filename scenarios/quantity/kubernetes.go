@@ -30,7 +30,8 @@ func DecodeKubernetes(text string) (float64, error) {
 		{Name: "E", BaseUnitMultiplier: 1e18},
 	} {
 		if number, has := strings.CutSuffix(text, suffix.Name); has {
-			text, factor = number, suffix.BaseUnitMultiplier
+			text = number
+			factor = suffix.BaseUnitMultiplier
 			break
 		}
 	}

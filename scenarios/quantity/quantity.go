@@ -265,9 +265,11 @@ func StripThousandsSeparators(text string) string {
 	if head < 1 || head > 3 || text[0] == '0' {
 		return text
 	}
-	plain, rest := text[:head], text[head:]
+	plain := text[:head]
+	rest := text[head:]
 	for rest != "" && strings.ContainsRune(",_' ", rune(rest[0])) && digits(rest[1:]) == 3 {
-		plain, rest = plain+rest[1:4], rest[4:]
+		plain += rest[1:4]
+		rest = rest[4:]
 	}
 	if len(plain) == head {
 		return text
@@ -313,7 +315,8 @@ func DecodeDuration(text string) (time.Duration, error) {
 		part := rest
 		_, after := CutLeadingNumber(rest)
 		if i := strings.IndexAny(after, "0123456789."); i > 0 {
-			part, rest = rest[:len(rest)-len(after)+i], after[i:]
+			part = rest[:len(rest)-len(after)+i]
+			rest = after[i:]
 		} else {
 			rest = ""
 		}
@@ -331,7 +334,8 @@ func DecodeDuration(text string) (time.Duration, error) {
 		if value > 0 && value < 0.5 {
 			return 0, errors.New("is too short; the minimum is 1 ns")
 		}
-		total, smallest = total+time.Duration(math.Round(value)), scale
+		total += time.Duration(math.Round(value))
+		smallest = scale
 		if rest == "" {
 			break
 		}

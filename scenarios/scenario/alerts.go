@@ -64,7 +64,11 @@ type AlertObjective struct {
 // settings, objectives, seed and number of replications.
 func (s *Spec) EqualIgnoringAlerts(other *Spec) bool {
 	hashWithoutAlerts := func(x Spec) string {
-		x.Alerts, x.Scrape, x.Objectives, x.Seed, x.Replications = nil, Scrape{}, nil, 0, 0
+		x.Alerts = nil
+		x.Scrape = Scrape{}
+		x.Objectives = nil
+		x.Seed = 0
+		x.Replications = 0
 		return x.ComputeHash()
 	}
 	return hashWithoutAlerts(*s) == hashWithoutAlerts(*other)

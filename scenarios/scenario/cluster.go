@@ -92,7 +92,8 @@ func (c *Cluster) VoterBrokerIndexes() []int {
 	order := make([]int, len(indexInRack))
 	for i := range indexInRack {
 		rack := c.Brokers[i].Rack
-		indexInRack[i], order[i] = countByRack[rack], i
+		indexInRack[i] = countByRack[rack]
+		order[i] = i
 		countByRack[rack]++
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return indexInRack[a] - indexInRack[b] })

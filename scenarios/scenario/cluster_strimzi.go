@@ -28,9 +28,13 @@ func (c *Cluster) StrimziPodOfNode(id int, isBroker bool) StrimziPod {
 	if n == nil || len(n.Brokers) == 0 {
 		return StrimziPod{Pool: DefaultNodePool, NodeID: id}
 	}
-	pods, index, next := n.Brokers, id-1, n.NextNodeID
+	pods := n.Brokers
+	index := id - 1
+	next := n.NextNodeID
 	if !isBroker {
-		pods, index, next = n.Controllers, id-FirstControllerID, next+max(0, len(c.Brokers)-len(n.Brokers))
+		pods = n.Controllers
+		index = id - FirstControllerID
+		next += max(0, len(c.Brokers)-len(n.Brokers))
 	}
 	if index < len(pods) {
 		return pods[index]

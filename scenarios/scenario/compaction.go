@@ -77,11 +77,13 @@ func (s *Spec) TombstoneRetention(topic int) (retention, minLag time.Duration) {
 	if !config.IsCompacted() || !s.Clusters[s.Topics[topic].Cluster].Config.Cleaner.IsRunning() {
 		return Forever, 0
 	}
-	retention, minLag = config.Compaction.DeleteRetention, config.Compaction.MinLag
+	retention = config.Compaction.DeleteRetention
+	minLag = config.Compaction.MinLag
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Kind == ConfigChange && f.Topic == topic {
 			f.ApplyConfigChange(&config)
-			retention, minLag = min(retention, config.Compaction.DeleteRetention), min(minLag, config.Compaction.MinLag)
+			retention = min(retention, config.Compaction.DeleteRetention)
+			minLag = min(minLag, config.Compaction.MinLag)
 		}
 	}
 	return retention, minLag
@@ -90,7 +92,8 @@ func (s *Spec) TombstoneRetention(topic int) (retention, minLag time.Duration) {
 // compactionMetrics returns the metrics of scenarios with a compacted topic.
 // Totals in bytes are gauges, because those of a year exceed the exact range of a count.
 func compactionMetrics() []Metric {
-	topic, cluster := []string{"cluster", "topic"}, []string{"cluster"}
+	topic := []string{"cluster", "topic"}
+	cluster := []string{"cluster"}
 	return []Metric{
 		{metricname.RecordsSuperseded, "records", CountMetric, []string{"cluster", "topic", "group"}, LessIsBetter, RoleDecidesVerdict, "records that compaction removed before a group read them; they also count as delivered", nil},
 		{metricname.TombstonesOverrun, "s", GaugeMetric, []string{"cluster", "group"}, LessIsBetter, RoleDecidesVerdict, "time by which a group's lag or state restore exceeded the retention of tombstones; above 0, the group can miss deletes", nil},

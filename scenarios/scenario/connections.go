@@ -131,7 +131,8 @@ func (l *ConnectionLoad) IsSlow() bool {
 func (s *Spec) ConnectionLoads() (loads []ConnectionLoad) {
 	peaks := make([]float64, len(s.Topics)) // bytes/s
 	for i := range s.Producers {
-		p, partitions := &s.Producers[i], 0
+		p := &s.Producers[i]
+		partitions := 0
 		bytes := s.peakSendRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		for _, t := range p.TopicIndexes() {
 			partitions += s.Topics[t].Partitions
@@ -207,14 +208,18 @@ func (c *Cluster) ReplicaFetcherCount() int {
 // leader's partitions on one fetcher is therefore about binomial.
 func (s *Spec) busiestFetcher(cluster int, peaks []float64) ConnectionLoad {
 	c := &s.Clusters[cluster]
-	brokers, fetchers := float64(len(c.InitialBrokers())), float64(c.ReplicaFetcherCount())
+	brokers := float64(len(c.InitialBrokers()))
+	fetchers := float64(c.ReplicaFetcherCount())
 	var mean, variance, perLeader, busiestPartition float64
 	for i := range s.Topics {
 		if t := &s.Topics[i]; t.Cluster == cluster && t.ReplicationFactor > 1 {
-			led, partition := peaks[i]/brokers, peaks[i]/float64(t.Partitions)
+			led := peaks[i] / brokers
+			partition := peaks[i] / float64(t.Partitions)
 			chance := min(1, float64(t.ReplicationFactor-1)*brokers/fetchers)
-			mean, variance = mean+float64(led*chance), variance+float64(led*partition*chance*(1-chance))
-			perLeader, busiestPartition = perLeader+led, max(busiestPartition, partition)
+			mean += float64(led * chance)
+			variance += float64(led * partition * chance * (1 - chance))
+			perLeader += led
+			busiestPartition = max(busiestPartition, partition)
 		}
 	}
 	// This is Blom's (1958) approximation of the expected maximum of standard normal variables.
@@ -225,16 +230,20 @@ func (s *Spec) busiestFetcher(cluster int, peaks []float64) ConnectionLoad {
 
 // fetchLoad returns the load of a connection between a broker and a member of a group at its largest size.
 func (s *Spec) fetchLoad(g *Group, peaks []float64) ConnectionLoad {
-	c, total := &s.Clusters[g.Cluster], 0.0
-	l, brokers := ConnectionLoad{Cluster: g.Cluster, Group: g, Window: c.Windows().Fetch(&g.Config), RTT: c.MedianRTT()}, len(c.InitialBrokers())
+	c := &s.Clusters[g.Cluster]
+	total := 0.0
+	l := ConnectionLoad{Cluster: g.Cluster, Group: g, Window: c.Windows().Fetch(&g.Config), RTT: c.MedianRTT()}
+	brokers := len(c.InitialBrokers())
 	isLocal := s.FetchesFromFollowers(g)
 	for _, t := range g.Topics {
 		connections := max(s.Topics[t].Partitions, g.ActiveMembers(g.MaxMembers(), s.Topics[t].Partitions))
-		total, l.BytesPerSecond = total+peaks[t], max(l.BytesPerSecond, peaks[t]/float64(connections))
+		total += peaks[t]
+		l.BytesPerSecond = max(l.BytesPerSecond, peaks[t]/float64(connections))
 		isLocal = isLocal && s.Topics[t].ReplicationFactor >= len(c.Racks())
 	}
 	if isLocal {
-		l.RTT, brokers = c.Brokers[0].Hardware.RTTSameRack.Median, brokers/len(c.Racks())
+		l.RTT = c.Brokers[0].Hardware.RTTSameRack.Median
+		brokers = brokers / len(c.Racks())
 	}
 	l.BytesPerSecond = max(l.BytesPerSecond, total/float64(max(1, g.MaxMembers()*brokers)))
 	return l

@@ -160,7 +160,8 @@ func (s *Spec) ProtocolMigrationTime(group int) time.Duration {
 // protocol.
 func (s *Spec) GroupAfterProtocolMigration(group int) Group {
 	g := s.Groups[group]
-	g.Protocol, g.Config.Assignor = ConsumerProtocol, StickyAssignor
+	g.Protocol = ConsumerProtocol
+	g.Config.Assignor = StickyAssignor
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.Clusters[g.Cluster].Config)
 	g.Settings = slices.DeleteFunc(slices.Clone(g.Settings), func(s Setting) bool {
 		return kafkaconfig.IsBrokerControlledSetting(s.Name) || s.Name == "group.protocol"
@@ -191,10 +192,13 @@ func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWaitEstimate {
 	var partitions, totalBytesPerSecond, maxPartitionBytesPerSecond float64
 	for _, t := range g.Topics {
 		n := float64(s.Topics[t].Partitions)
-		partitions, totalBytesPerSecond, maxPartitionBytesPerSecond = partitions+n, totalBytesPerSecond+n*inflow[t], max(maxPartitionBytesPerSecond, inflow[t])
+		partitions += n
+		totalBytesPerSecond += n * inflow[t]
+		maxPartitionBytesPerSecond = max(maxPartitionBytesPerSecond, inflow[t])
 	}
 	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // estimated number of fetch requests that the group has in flight at once
-	limit, maxWaitSeconds := float64(c.PartitionFetchMax), c.FetchMaxWait.Seconds()
+	limit := float64(c.PartitionFetchMax)
+	maxWaitSeconds := c.FetchMaxWait.Seconds()
 	if math.Ceil(partitions/fetches)*limit < float64(c.FetchMinBytes) {
 		return FetchWaitEstimate{BrokerWaitTime: c.FetchMaxWait, LimitsThroughput: maxPartitionBytesPerSecond*maxWaitSeconds > limit}
 	}

@@ -36,7 +36,8 @@ func (s *Spec) FailoverOf(group int) (Failover, bool) {
 	if fault < 0 {
 		return Failover{}, false
 	}
-	g, named := &s.Groups[group], s.Faults[fault].Switch.To
+	g := &s.Groups[group]
+	named := s.Faults[fault].Switch.To
 	for c := range s.Clusters {
 		if c == g.Cluster || named != nil && c != *named {
 			continue
@@ -110,9 +111,11 @@ func (s *Spec) MirrorOf(topic, cluster int) int {
 // MirrorCandidates returns those of the groups that forward a topic directly to another cluster that are most likely its
 // mirror. MirrorMaker 2 is preferred, and then a group whose output is named TOPIC or CLUSTER.TOPIC.
 func (s *Spec) MirrorCandidates(topic, cluster int) (groups []int) {
-	source, best := &s.Topics[topic], 0
+	source := &s.Topics[topic]
+	best := 0
 	for i := range s.Groups {
-		g, rank := &s.Groups[i], 0
+		g := &s.Groups[i]
+		rank := 0
 		if !s.IsMirror(g) || s.Topics[*g.Forward].Cluster != cluster || !slices.Contains(g.Topics, topic) {
 			continue
 		}
@@ -124,7 +127,8 @@ func (s *Spec) MirrorCandidates(topic, cluster int) (groups []int) {
 			rank++
 		}
 		if rank > best {
-			groups, best = nil, rank
+			groups = nil
+			best = rank
 		}
 		if rank == best {
 			groups = append(groups, i)

@@ -148,7 +148,9 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 			continue
 		}
 		for _, f := range row.randomFaults(c) {
-			f.Duration, f.Line, f.Topic = Forever, c.Fleet.SourceLine, -1
+			f.Duration = Forever
+			f.Line = c.Fleet.SourceLine
+			f.Topic = -1
 			if len(s.Clusters) > 1 {
 				f.Target = Target{Kind: TargetCluster, Cluster: cluster}
 			}
@@ -167,9 +169,11 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 		Together: m.correlatedFailure, Emptied: m.dataLossBrokerFraction[level], Cause: m.causeDescription, Human: m.isHumanError,
 	}
 	typical.Together.Share = m.affectedBrokerFraction[level]
-	kind, severe := m.faultKind, typical
+	kind := m.faultKind
+	severe := typical
 	if m.failingComponentType == "rack" && len(c.AllRacks()) == 0 { // A cluster without racks counts as a single rack.
-		typical.Each, severe.Each = "cluster", "cluster"
+		typical.Each = "cluster"
+		severe.Each = "cluster"
 		if kind == RackLoss {
 			kind = MachineLoss
 		}

@@ -25,7 +25,8 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	}
 	page := string(text)
 	for name, table := range map[string]string{"faults": failureModeMarkdownTable(), "copying": reReplicationRateMarkdownTable()} {
-		begin, end := "<!-- "+name+": written by a test -->\n", "<!-- end -->"
+		begin := "<!-- " + name + ": written by a test -->\n"
+		end := "<!-- end -->"
 		before, rest, found := strings.Cut(page, begin)
 		_, after, ends := strings.Cut(rest, end)
 		if !found || !ends {

@@ -131,7 +131,9 @@ func hardwareFromCatalog(name string) (*Hardware, bool) {
 	if m.EBSBandwidth != "" {
 		h = mustReadHardware("m5.large-gp3")
 	}
-	h.Name, h.Cores, h.Speed = name, m.Cores, m.Speed
+	h.Name = name
+	h.Cores = m.Cores
+	h.Speed = m.Speed
 	h.scaleCPUTimes(m.Speed, nil)
 	settings := []Setting{
 		{Name: "network", Value: m.Network},

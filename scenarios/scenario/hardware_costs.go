@@ -99,7 +99,8 @@ func (s *Spec) TLSShare(cluster int) float64 {
 // FollowerSessions returns the number of fetch sessions between a cluster's brokers, and the mean
 // number of partitions in each. It assumes evenly spread replicas.
 func (s *Spec) FollowerSessions(cluster int) (sessions, partitionsPerSession float64) {
-	c, followers := &s.Clusters[cluster], 0
+	c := &s.Clusters[cluster]
+	followers := 0
 	for t := range s.Topics {
 		if topic := &s.Topics[t]; topic.Cluster == cluster {
 			followers += topic.Partitions * (topic.ReplicationFactor - 1)

@@ -110,10 +110,12 @@ func applyHardwareSettings(h *Hardware, settings []Setting) []Problem {
 		}
 	}
 	if kafkaconfig.HasSetting(settings, "network") && !kafkaconfig.HasSetting(settings, "network_burst") {
-		h.NetworkBurst, h.NetworkCredit = h.NetworkBase, 0
+		h.NetworkBurst = h.NetworkBase
+		h.NetworkCredit = 0
 	}
 	if kafkaconfig.HasSetting(settings, "disk_write") && !kafkaconfig.HasSetting(settings, "disk_burst") {
-		h.DiskBurst, h.DiskCredit = h.DiskWrite, 0
+		h.DiskBurst = h.DiskWrite
+		h.DiskCredit = 0
 	}
 	scaleP99WithMedian(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxHardwareLatency)
 	scaleP99WithMedian(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxHardwareLatency)

@@ -73,9 +73,14 @@ func TestInlineHardwareOverridesBaseProfile(t *testing.T) {
 		t.Fatal(problems)
 	}
 	want := *base
-	want.Name, want.Cores, want.DiskShared = "i3en.2xlarge, changed", 4, true
-	want.DiskWrite, want.DiskBurst = 400e6, 400e6
-	want.NetworkBase, want.NetworkBurst, want.NetworkCredit = 125e6, 125e6, 0
+	want.Name = "i3en.2xlarge, changed"
+	want.Cores = 4
+	want.DiskShared = true
+	want.DiskWrite = 400e6
+	want.DiskBurst = 400e6
+	want.NetworkBase = 125e6
+	want.NetworkBurst = 125e6
+	want.NetworkCredit = 0
 	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // The p99 is scaled with the median, keeping the base profile's ratio of 5.
 	want.RTTSameRack = Latency{time.Millisecond, 1500 * time.Microsecond}
 	if *h != want {

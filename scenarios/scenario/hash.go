@@ -16,7 +16,10 @@ import (
 // description. Two files with the same meaning have the same hash.
 func (s *Spec) ComputeHash() string {
 	canonical := *s
-	canonical.Source, canonical.Description, canonical.SHA256, canonical.Unsupported = "", "", "", nil
+	canonical.Source = ""
+	canonical.Description = ""
+	canonical.SHA256 = ""
+	canonical.Unsupported = nil
 	if s.ReducedRuns > 0 && s.Replications == s.ReducedRuns { // The hash describes the file, which leaves the default.
 		canonical.Replications = DefaultRuns
 	}
@@ -27,7 +30,8 @@ func (s *Spec) ComputeHash() string {
 	canonical.Clusters, canonical.Topics = s.canonicalClustersAndTopics()
 	canonical.Producers = slices.Clone(s.Producers)
 	for i := range canonical.Producers {
-		canonical.Producers[i].Settings, canonical.Producers[i].Options = nil, nil
+		canonical.Producers[i].Settings = nil
+		canonical.Producers[i].Options = nil
 		zeroIfDefault(&canonical.Producers[i].CommitEvery, DefaultTransactionCommitInterval)
 		omitDefaults(&canonical.Producers[i].Config, kafkaconfig.DefaultProducerConfig(s.Producers[i].Client))
 	}
@@ -118,7 +122,8 @@ func (g *Group) canonicalForwardProducer() *Producer {
 // scenario hash leaves them out. These fields were added in later releases, and a scenario that
 // does not set them must keep the hash that older releases computed.
 func omitDefaults[C any](config *C, defaultConfig C) {
-	fields, defaults := reflect.ValueOf(config).Elem(), reflect.ValueOf(defaultConfig)
+	fields := reflect.ValueOf(config).Elem()
+	defaults := reflect.ValueOf(defaultConfig)
 	for i := range fields.NumField() {
 		switch field := fields.Field(i); {
 		case !strings.Contains(string(fields.Type().Field(i).Tag), "omitempty"):

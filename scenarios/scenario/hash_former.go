@@ -65,7 +65,8 @@ func withEstimatedDelays(h Hardware, base *Hardware) *Hardware {
 // hashWithoutCosts returns the hash without TLS and the costs that were fitted to published benchmarks.
 func (s *Spec) hashWithoutCosts() string {
 	former := s.withHardware(withFormerCosts)
-	former.Producers, former.Groups = slices.Clone(s.Producers), slices.Clone(s.Groups)
+	former.Producers = slices.Clone(s.Producers)
+	former.Groups = slices.Clone(s.Groups)
 	for i := range former.Clusters {
 		former.Clusters[i].Config.ReplicationTLS = false
 	}
@@ -90,8 +91,13 @@ func withFormerCosts(h Hardware, base *Hardware) *Hardware {
 		h.CPUPerRequest = base.CPUPerRequest
 	}
 	if h.GCEvery == base.GCEvery && h.GCPause == base.GCPause {
-		h.GCEvery, h.GCPause = Latency{}, Latency{}
+		h.GCEvery = Latency{}
+		h.GCPause = Latency{}
 	}
-	h.CPUPerMBInline, h.CPUPerPartition, h.SegmentRoll, h.BacklogStall, h.TCPWindowRatioInRegion = 0, 0, 0, 0, 0
+	h.CPUPerMBInline = 0
+	h.CPUPerPartition = 0
+	h.SegmentRoll = 0
+	h.BacklogStall = 0
+	h.TCPWindowRatioInRegion = 0
 	return &h
 }

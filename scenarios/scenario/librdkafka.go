@@ -17,7 +17,8 @@ func (s *Spec) HasQueuingRequests(p *Producer) bool {
 	if p.Client != Librdkafka || p.Keys.Count == 0 || p.Arrivals == SendAfterAck {
 		return false
 	}
-	rate, requests := p.Rate.PeakWithoutBursts()/float64(p.Instances*len(p.TopicIndexes())), 0.0
+	rate := p.Rate.PeakWithoutBursts() / float64(p.Instances*len(p.TopicIndexes()))
+	requests := 0.0
 	for _, t := range p.TopicIndexes() {
 		partitions := min(p.Keys.Count, s.Topics[t].Partitions)
 		brokers := min(partitions, len(s.Clusters[s.Topics[t].Cluster].Brokers))

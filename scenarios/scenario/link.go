@@ -118,7 +118,8 @@ func (s *Spec) ProducerConnectionThroughput(p *Producer, from *Location, cluster
 	if p.Client == Librdkafka { // A request holds one partition.
 		partitions = 1
 	}
-	record, batch := float64(p.RecordSize.Mean)*p.Config.CompressionRatio, float64(p.Config.BatchSize)
+	record := float64(p.RecordSize.Mean) * p.Config.CompressionRatio
+	batch := float64(p.Config.BatchSize)
 	if limit := p.Config.Library.BatchRecords; limit > 0 {
 		batch = min(batch, float64(limit)*record)
 	}

@@ -120,7 +120,8 @@ func (s *Spec) PipelineEnds() (ends []PipelineEnd) {
 	if !s.HasStandby() && len(s.Failovers()) == 0 {
 		return nil
 	}
-	paths, failsOver := s.allPaths(), make([]bool, len(s.Producers))
+	paths := s.allPaths()
+	failsOver := make([]bool, len(s.Producers))
 	for _, p := range paths {
 		failsOver[p.Producer] = failsOver[p.Producer] || s.CanChangeCluster(&s.Producers[p.Producer]) || p.hasFailover()
 	}
@@ -130,7 +131,8 @@ func (s *Spec) PipelineEnds() (ends []PipelineEnd) {
 		}
 		i := slices.IndexFunc(ends, func(e PipelineEnd) bool { return e.Group == p.Group })
 		if i < 0 {
-			i, ends = len(ends), append(ends, PipelineEnd{Group: p.Group, BrokenAt: Forever})
+			i = len(ends)
+			ends = append(ends, PipelineEnd{Group: p.Group, BrokenAt: Forever})
 		}
 		for _, step := range p.Steps {
 			if step.Kind == GroupStep && !slices.Contains(ends[i].Groups, step.Index) {
@@ -155,7 +157,8 @@ func (s *Spec) pathBrokenAt(path *Path) (at time.Duration) {
 		if step.Kind != GroupStep {
 			continue
 		}
-		g, until := &s.Groups[step.Index], time.Duration(0)
+		g := &s.Groups[step.Index]
+		until := time.Duration(0)
 		failover, _ := s.FailoverOf(step.Index)
 		for _, t := range slices.Concat(g.Topics, failover.Topics) {
 			until = max(until, fedUntil[t])

@@ -133,7 +133,8 @@ const replicaManagerMetricPrefix = "kafka_server_replicamanager_"
 
 func recordCountMetrics() []Metric {
 	const records = "records"
-	producerLabels, consumerLabels := []string{"cluster", "topic", "producer"}, []string{"cluster", "topic", "group"}
+	producerLabels := []string{"cluster", "topic", "producer"}
+	consumerLabels := []string{"cluster", "topic", "group"}
 	const (
 		messagesIn = "kafka_server_brokertopicmetrics_messagesin"
 		help       = "Records that brokers have received and acknowledged. Kafka also counts records that it received but never acknowledged."
@@ -179,8 +180,13 @@ func durabilityMetrics() []Metric {
 }
 
 func latencyAndClusterMetrics() []Metric {
-	producerLabels, consumerLabels, partition := []string{"cluster", "topic", "producer"}, []string{"cluster", "topic", "group"}, []string{"cluster", "topic"}
-	group, cluster, broker, resource := []string{"group"}, []string{"cluster"}, []string{"cluster", "broker"}, []string{"cluster", "broker", "resource"}
+	producerLabels := []string{"cluster", "topic", "producer"}
+	consumerLabels := []string{"cluster", "topic", "group"}
+	partition := []string{"cluster", "topic"}
+	group := []string{"group"}
+	cluster := []string{"cluster"}
+	broker := []string{"cluster", "broker"}
+	resource := []string{"cluster", "broker", "resource"}
 	kafkaNames := func(name string) []KafkaMetricName { return []KafkaMetricName{{Name: name, RequiredLabel: "*"}} }
 	// Brokers have no MBean for consumer lag, so its name and labels are those of the widely used
 	// danielqsj/kafka_exporter.

@@ -100,7 +100,8 @@ func (s *Spec) newStepGraph() stepGraph {
 		}
 	}
 	for i := range s.Groups {
-		g, group := &s.Groups[i], Step{GroupStep, i}
+		g := &s.Groups[i]
+		group := Step{GroupStep, i}
 		entry := group
 		if s.firstSwitchOf(i) >= 0 {
 			entry = Step{FailoverStep, i}

@@ -150,11 +150,13 @@ func (p *Producer) AbortedRecordFraction(broker *BrokerConfig) float64 {
 		transactions = 1000
 		gap          = time.Millisecond // pause between transactions, so that none starts exactly when the coordinator checks for timeouts
 	)
-	timeout, interval := p.Config.TransactionTimeout, max(broker.TransactionCheckInterval, 1)
+	timeout := p.Config.TransactionTimeout
+	interval := max(broker.TransactionCheckInterval, 1)
 	if !p.Config.Transactional || p.CommitEvery <= timeout {
 		return 0
 	}
-	aborted, committed := 0.0, 0.0
+	aborted := 0.0
+	committed := 0.0
 	phase := gap // time from the coordinator's last check for timeouts to the start of the transaction
 	for range transactions {
 		length := p.CommitEvery

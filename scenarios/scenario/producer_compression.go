@@ -48,14 +48,16 @@ func (s *Spec) allProducers() []*Producer {
 func (s *Spec) DescribeCompressionRatios() string {
 	var ratios []string // descriptions of the distinct compression ratios, in order of first use
 	names := make(map[string][]string)
-	anyAssumed, anyMeasured := false, false
+	anyAssumed := false
+	anyMeasured := false
 	for _, p := range s.allProducers() {
 		if p.Config.CompressionRatio == 1 || p.Compression.Codec == "" {
 			continue
 		}
 		ratio := p.FormatCompressionRatio() + " for " + p.Compression.Codec
 		if p.Compression.RatioSourceLine == 0 {
-			ratio, anyAssumed = p.FormatCompressionRatio()+" assumed for "+p.Compression.Codec, true
+			ratio = p.FormatCompressionRatio() + " assumed for " + p.Compression.Codec
+			anyAssumed = true
 		}
 		if names[ratio] == nil {
 			ratios = append(ratios, ratio)

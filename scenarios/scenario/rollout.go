@@ -91,7 +91,8 @@ func (s *Spec) FaultBehindAlarm(q *RequestSource, alarm time.Duration) *Fault {
 			rank += newPathRelevance
 		}
 		if rank > bestRank || rank == bestRank && (f.At < best.At) == isActive {
-			best, bestRank = f, rank
+			best = f
+			bestRank = rank
 		}
 	}
 	return best
@@ -117,7 +118,8 @@ func (s *Spec) faultRelevance(q *RequestSource, f *Fault) int {
 
 // rolloutMetrics returns the metrics of scenarios with a rollout or a service_wrong fault.
 func rolloutMetrics() []Metric {
-	caller, step := []string{"caller"}, []string{"caller", "step"}
+	caller := []string{"caller"}
+	step := []string{"caller", "step"}
 	return []Metric{
 		{metricname.RequestsWrong, "requests", CountMetric, step, LessIsBetter, RoleNotCompared, "answered requests whose wrong result reached a user; with a step, those of the new path during that step", nil},
 		{metricname.RolloutDetectionTime, "s", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "time from the start of the fault (without one, of the current step) to the validator's alarm", nil},

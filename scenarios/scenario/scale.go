@@ -31,7 +31,9 @@ func (s *Spec) AffordableRuns() int {
 	if !s.IsLarge() || s.NeedsYearlyModel() {
 		return DefaultRuns
 	}
-	partitions, replicas, brokers := s.TotalPartitions(), 0, 0
+	partitions := s.TotalPartitions()
+	replicas := 0
+	brokers := 0
 	for i := range s.Topics {
 		replicas += s.Topics[i].Partitions * s.Topics[i].ReplicationFactor
 	}

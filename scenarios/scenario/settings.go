@@ -87,7 +87,8 @@ type settingsOwner struct {
 // settings that the library's version does not have.
 func (o *settingsOwner) withOwnNames(settings []EffectiveSetting) []EffectiveSetting {
 	for i := range settings {
-		settings[i].OwnName, settings[i].OwnValue = settings[i].Name, settings[i].Value
+		settings[i].OwnName = settings[i].Name
+		settings[i].OwnValue = settings[i].Value
 	}
 	if !o.client.HasOwnNames() {
 		return settings
@@ -213,7 +214,8 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 		inherited := findTopicDefault(o.clusterSettings, rule.Name)
 		switch {
 		case inherited != nil:
-			e.SourceLocation, e.DefaultSource = s.settingLocation(inherited), inherited.DefaultSource
+			e.SourceLocation = s.settingLocation(inherited)
+			e.DefaultSource = inherited.DefaultSource
 		case e.Value != o.settingValue(defaultRule):
 			e.DefaultSource = ""
 		case e.Value == "" || rule.Default == "" && o.scope.DefinesSetting(rule.Name): // Omit a setting that has no default and is not set.
@@ -280,7 +282,8 @@ func (s *Spec) settingLocation(w *Setting) string {
 // SummarizeSettingSources returns one line that states how many settings came from each source, and
 // reports whether any came from an imported file.
 func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool) {
-	seen, count := make(map[Setting]bool), make(map[string]int)
+	seen := make(map[Setting]bool)
+	count := make(map[string]int)
 	var sources []string
 	onlyKafkaDefaults := true
 	s.forEachSettingsOwner(func(o *settingsOwner) {
@@ -290,7 +293,8 @@ func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool)
 			case w.DefaultSource != "":
 				onlyKafkaDefaults = false
 			case !seen[w] && w.Status == kafkaconfig.Modelled:
-				seen[w], hasImportedFiles = true, hasImportedFiles || w.ImportLocation != ""
+				seen[w] = true
+				hasImportedFiles = hasImportedFiles || w.ImportLocation != ""
 				source := s.settingSourceFile(&w)
 				count[source]++
 				if count[source] == 1 {
@@ -307,7 +311,8 @@ func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool)
 			parts = append(parts, fmt.Sprintf("%d from %d other sources", remaining, len(sources)-i))
 			break
 		}
-		parts, remaining = append(parts, fmt.Sprintf("%d from %s", count[source], source)), remaining-count[source]
+		parts = append(parts, fmt.Sprintf("%d from %s", count[source], source))
+		remaining -= count[source]
 	}
 	rest := "defaults"
 	if onlyKafkaDefaults {

@@ -27,7 +27,8 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 	for _, failover := range s.Failovers() {
 		if out == s {
 			out = new(*s)
-			out.Groups, out.Faults = slices.Clone(s.Groups), slices.Clone(s.Faults)
+			out.Groups = slices.Clone(s.Groups)
+			out.Faults = slices.Clone(s.Faults)
 		}
 		f := &s.Faults[failover.Fault]
 		x := StandbyGroup{failover, len(out.Groups), f.At, f.At + min(f.Duration, Forever-f.At), f.Switch}
@@ -36,7 +37,8 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 			later := &out.Faults[i]
 			t := &later.Target
 			if i != x.Fault && later.At >= x.ResumeAt && t.Kind == TargetGroupMember && t.Group == x.Group {
-				t.Group, t.Cluster = x.Index, x.Cluster
+				t.Group = x.Index
+				t.Cluster = x.Cluster
 			}
 		}
 	}
@@ -67,7 +69,8 @@ func (s *Spec) groupOnStandby(x *Failover) Group {
 	if failing := g.Processing.Failing; failing != nil && failing.Writer != nil {
 		failing = new(*failing)
 		failing.Writer = new(*failing.Writer)
-		failing.Writer.Topic, g.Processing.Failing = g.Topics[0], failing
+		failing.Writer.Topic = g.Topics[0]
+		g.Processing.Failing = failing
 	}
 	if g.State != nil && g.State.Changelog != nil {
 		changelog, _ := s.Counterpart(*g.State.Changelog, x.Cluster)
@@ -110,7 +113,8 @@ func (all StandbyGroups) RemoveFrom(s *Spec) *Spec {
 		return s
 	}
 	out := new(*s)
-	out.Groups, out.Faults = slices.Clip(s.Groups[:all[0].Index]), slices.Clone(s.Faults)
+	out.Groups = slices.Clip(s.Groups[:all[0].Index])
+	out.Faults = slices.Clone(s.Faults)
 	for i := range out.Faults {
 		if t := &out.Faults[i].Target; t.Kind == TargetGroupMember && all.WithIndex(t.Group) != nil {
 			t.Group = all.DeclaredIndex(t.Group)

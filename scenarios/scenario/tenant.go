@@ -63,7 +63,8 @@ func (s *Spec) HasQuotas() bool { return s.WithoutQuotas().SHA256 != s.SHA256 }
 // WithoutQuotas returns a copy of the scenario with all client quotas removed.
 func (s *Spec) WithoutQuotas() *Spec {
 	result := *s
-	result.Producers, result.Groups = slices.Clone(s.Producers), slices.Clone(s.Groups)
+	result.Producers = slices.Clone(s.Producers)
+	result.Groups = slices.Clone(s.Groups)
 	unlimited := func(p *Producer) *Producer {
 		if p == nil {
 			return nil

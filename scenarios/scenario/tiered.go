@@ -123,7 +123,8 @@ func (s *Spec) omitUnusedTieredSettings(clusters []Cluster, topics []Topic) {
 	}
 	for i := range clusters {
 		if !isUsed[i] {
-			clusters[i].Config.Tiered, clusters[i].ObjectStore = kafkaconfig.BrokerTieredConfig{}, ObjectStore{}
+			clusters[i].Config.Tiered = kafkaconfig.BrokerTieredConfig{}
+			clusters[i].ObjectStore = ObjectStore{}
 		}
 	}
 }

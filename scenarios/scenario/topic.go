@@ -115,7 +115,8 @@ func (s *Spec) markForwardedTopics(written []bool) (changed bool) {
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		if g.Forward != nil && !written[*g.Forward] && slices.ContainsFunc(g.Topics, func(t int) bool { return written[t] }) {
-			written[*g.Forward], changed = true, true
+			written[*g.Forward] = true
+			changed = true
 		}
 	}
 	return changed

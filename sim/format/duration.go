@@ -68,14 +68,18 @@ func CoarseDuration(d time.Duration) string {
 // NanosecondsInWords formats a duration with two significant digits and the full name of its unit, as
 // in "45 minutes" or "1,200 years". The duration may exceed the range of a time.Duration.
 func NanosecondsInWords(ns float64) string {
-	value, noun := ns/float64(time.Minute), "minutes"
+	value := ns / float64(time.Minute)
+	noun := "minutes"
 	if value < 2 {
-		value, noun = value*60, "seconds"
+		value = value * 60
+		noun = "seconds"
 	} else if hours := value / 60; hours >= 1 {
-		value, noun = hours, "hours"
+		value = hours
+		noun = "hours"
 	}
 	if years := value / (365 * 24); noun == "hours" && years >= 1 {
-		value, noun = years, "years"
+		value = years
+		noun = "years"
 	}
 	return ExactNumber(RoundSignificantToEven(value, 2)) + " " + noun
 }

@@ -66,7 +66,8 @@ func begin(ctx context.Context, phase Phase) context.Context {
 	}
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	t.phase, t.current = phase, &task{tracker: t.tracker}
+	t.phase = phase
+	t.current = &task{tracker: t.tracker}
 	t.observe(phase, 0)
 	return context.WithValue(ctx, taskKey{}, t.current)
 }

@@ -21,7 +21,8 @@ func TestPartsAddUpToTheirPhase(t *testing.T) {
 	ctx, got := observed(t.Context())
 	Report(ctx, 0.5) // No phase has begun.
 	first := BeginPhase(ctx, "first")
-	half, tooLarge := Part(first, 0.5), Part(first, 0.75)
+	half := Part(first, 0.5)
+	tooLarge := Part(first, 0.75)
 	Report(Part(half, 0.5), 0.5)
 	Report(half, 0.125) // This is less than is done.
 	Finish(half)

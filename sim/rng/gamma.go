@@ -29,7 +29,8 @@ func (s *Stream) Gamma(shape float64) float64 {
 		if v <= 0 {
 			continue
 		}
-		v, x = float64(v*v*v), float64(x*x)
+		v = float64(v * v * v)
+		x = float64(x * x)
 		u := s.Float64InOpenInterval()
 		if u < 1-float64(gammaSqueeze*x*x) || math.Log(u) < x/2+float64(d*(1-v+math.Log(v))) {
 			return float64(d * v)

@@ -76,12 +76,19 @@ const (
 
 // generateNextBlock computes the next block of four words.
 func (s *Stream) generateNextBlock() {
-	x0, x1, x2, x3 := s.nextBlockIndex, uint64(0), uint64(0), uint64(0)
-	k0, k1 := s.philoxKey[0], s.philoxKey[1]
+	x0 := s.nextBlockIndex
+	x1 := uint64(0)
+	x2 := uint64(0)
+	x3 := uint64(0)
+	k0 := s.philoxKey[0]
+	k1 := s.philoxKey[1]
 	for range philoxRounds {
 		high0, low0 := bits.Mul64(philoxMultiplier0, x0)
 		high1, low1 := bits.Mul64(philoxMultiplier1, x2)
-		x0, x1, x2, x3 = high1^x1^k0, low1, high0^x3^k1, low0
+		x0 = high1 ^ x1 ^ k0
+		x1 = low1
+		x2 = high0 ^ x3 ^ k1
+		x3 = low0
 		k0 += philoxKeyIncrement0
 		k1 += philoxKeyIncrement1
 	}

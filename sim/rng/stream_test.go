@@ -97,7 +97,8 @@ func assertUniform(t *testing.T, label string, counts []int) {
 	for _, c := range counts {
 		total += c
 	}
-	expected, sum := float64(total)/float64(len(counts)), 0.0
+	expected := float64(total) / float64(len(counts))
+	sum := 0.0
 	for _, c := range counts {
 		sum += (float64(c) - expected) * (float64(c) - expected) / expected
 	}

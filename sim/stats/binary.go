@@ -30,7 +30,8 @@ func (s *Sketch) UnmarshalBinary(data []byte) error {
 		if n <= 0 {
 			return errCorruptSketch
 		}
-		header[i], data = v, data[n:]
+		header[i] = v
+		data = data[n:]
 	}
 	decoded := Sketch{totalWeight: header[0], sumHighWord: header[1], sumLowWord: header[2], min: int64(header[3]), max: int64(header[4])}
 	if !decoded.isConsistentWithPackedBuckets(data) {
@@ -56,7 +57,8 @@ func (s *Sketch) isConsistentWithPackedBuckets(packed []byte) bool {
 	first := uint64(nonEmptyBucket{row: row, column: column}.flatIndex())
 	row, column = bucketRowAndColumn(s.max)
 	last := uint64(nonEmptyBucket{row: row, column: column}.flatIndex())
-	next, count := uint64(0), uint64(0)
+	next := uint64(0)
+	count := uint64(0)
 	for isFirst := true; len(packed) > 0; isFirst = false {
 		skipped, n := binary.Uvarint(packed)
 		if n <= 0 || skipped > last || isFirst && skipped != first {

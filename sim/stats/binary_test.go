@@ -8,7 +8,9 @@ import (
 // A decoded sketch equals the original and does not share memory with the encoded bytes.
 func TestSketchBinaryRoundTrip(t *testing.T) {
 	full := sketchOf(randomWeightedValues(7, 2000))
-	one, last, reset := new(Sketch), new(Sketch), sketchOf(randomWeightedValues(8, 10))
+	one := new(Sketch)
+	last := new(Sketch)
+	reset := sketchOf(randomWeightedValues(8, 10))
 	one.Add(0, 1)
 	last.Add(math.MaxInt64, math.MaxUint64)
 	reset.Reset()

@@ -18,7 +18,8 @@ func (s *Sketch) CompactCopy() *Sketch {
 		return &c
 	}
 	var scratch [16 << 10]byte // This stack buffer usually holds all packed buckets, so only the final copy is allocated.
-	packed, next := scratch[:0], 0
+	packed := scratch[:0]
+	next := 0
 	for b := range s.nonEmptyBuckets() {
 		packed = appendPackedBucket(packed, b, &next)
 	}

@@ -146,7 +146,8 @@ func ClopperPearsonInterval(successes, trials int, confidence float64) Interval 
 	checkSuccessesWithinTrials(successes, trials)
 	p := tailProbability(confidence)
 	i := Interval{0, 1}
-	k, n := float64(successes), float64(trials)
+	k := float64(successes)
+	n := float64(trials)
 	if successes > 0 {
 		i.Low = distuv.Beta{Alpha: k, Beta: n - k + 1}.Quantile(p)
 	}

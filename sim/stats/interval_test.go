@@ -33,7 +33,8 @@ func TestClopperPearsonMatchesPublishedValues(t *testing.T) {
 	if got := ClopperPearsonInterval(0, 0, 0.95); got != (Interval{0, 1}) {
 		t.Errorf("without trials: %v", got)
 	}
-	none, all := ClopperPearsonInterval(0, 30, 0.95), ClopperPearsonInterval(30, 30, 0.95)
+	none := ClopperPearsonInterval(0, 30, 0.95)
+	all := ClopperPearsonInterval(30, 30, 0.95)
 	if none.Low != 0 || all.High != 1 {
 		t.Errorf("none of 30: %v, all of 30: %v", none, all)
 	}
@@ -129,7 +130,8 @@ func TestConfidenceIntervalCoverage(t *testing.T) {
 	ratio := measureCoverage("ratio", 0.1, func(s *rng.Stream) Interval {
 		var numerators, denominators []float64
 		for range 30 {
-			n, p := 50+float64(s.IntN(101)), 0.05+0.1*s.Float64()
+			n := 50 + float64(s.IntN(101))
+			p := 0.05 + 0.1*s.Float64()
 			denominators = append(denominators, n)
 			numerators = append(numerators, n*p)
 		}
@@ -145,8 +147,10 @@ func TestConfidenceIntervalCoverage(t *testing.T) {
 
 func TestRatioInterval(t *testing.T) {
 	// If all denominators are 1, the ratio interval equals the interval of the mean.
-	numerators, ones := []float64{1, 2, 3, 4, 5}, []float64{1, 1, 1, 1, 1}
-	got, want := RatioInterval(numerators, ones, 0.95), MeanInterval(numerators, 0.95)
+	numerators := []float64{1, 2, 3, 4, 5}
+	ones := []float64{1, 1, 1, 1, 1}
+	got := RatioInterval(numerators, ones, 0.95)
+	want := MeanInterval(numerators, 0.95)
 	assertNear(t, "low", got.Low, want.Low, 1e-12)
 	assertNear(t, "high", got.High, want.High, 1e-12)
 	// Computed by hand: the ratio is 6/6 = 1, the residuals are −1, 0 and 1, s² = 1, the mean

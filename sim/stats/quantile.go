@@ -210,7 +210,9 @@ func (g *bootstrapBucketTable) quantile(sums []float64, q float64) float64 {
 	for _, w := range sums {
 		n += w
 	}
-	target, below, last := quantileRank(q, n), 0.0, math.NaN()
+	target := quantileRank(q, n)
+	below := 0.0
+	last := math.NaN()
 	for i, w := range sums {
 		if w == 0 {
 			continue

@@ -102,7 +102,8 @@ func TestBootstrapDeterminismAndEdgeCases(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
 	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch)) // Append a nil and an empty sketch, which the bootstrap must ignore.
 	qs := []float64{0, 0.5, 0.99, 1}
-	a, b := rng.New(1, "bootstrap", "resamples"), rng.New(1, "bootstrap", "resamples")
+	a := rng.New(1, "bootstrap", "resamples")
+	b := rng.New(1, "bootstrap", "resamples")
 	first := BootstrapQuantiles(sketches, qs, 0.95, 300, &a)
 	again := BootstrapQuantiles(sketches[:15], qs, 0.95, 300, &b)
 	var pooled Sketch

@@ -37,7 +37,8 @@ func WilcoxonSignedRank(differences []float64) TestResult {
 	deviation := max(2*sum-rankTotal, rankTotal-2*sum) // distance of the statistic from its mean, multiplied by 4 so that it is an integer
 	result := TestResult{Statistic: float64(sum) / 2}
 	if len(ranks) <= maxDifferencesForExactTest {
-		result.P, result.Exact = exactSignedRankP(ranks, rankTotal, deviation), true
+		result.P = exactSignedRankP(ranks, rankTotal, deviation)
+		result.Exact = true
 		return result
 	}
 	squares := 0.0

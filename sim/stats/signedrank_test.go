@@ -113,7 +113,8 @@ func differencesWithRankSum(n, sum int) []float64 {
 	for i := n; i >= 1; i-- {
 		d[i-1] = float64(i)
 		if i <= sum {
-			d[i-1], sum = -d[i-1], sum-i
+			d[i-1] = -d[i-1]
+			sum -= i
 		}
 	}
 	return d
@@ -133,7 +134,8 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution // Round to the middle of each step, so that no difference is zero.
 			}
 			ranks, sum := doubledRanks(d)
-			rankTotal, squares := 0, 0.0
+			rankTotal := 0
+			squares := 0.0
 			for _, r := range ranks {
 				rankTotal += r
 				squares += float64(r) * float64(r)
@@ -219,7 +221,9 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	}
 	unpaired := func(a, b []float64) float64 { return MannWhitney(a, b).P }
 	const fine, coarse = 1e-9, 2.
-	pairedRuns, unpairedRuns := effort.ByTestMode(400, 2000, 4000), effort.ByTestMode(50, 400, 1000) // Use fewer runs for the unpaired Mann-Whitney test, because it is slower.
+	// Use fewer runs for the unpaired Mann-Whitney test, because it is slower.
+	pairedRuns := effort.ByTestMode(400, 2000, 4000)
+	unpairedRuns := effort.ByTestMode(50, 400, 1000)
 	tolerance := func(runs int) float64 { return 4 * math.Sqrt(0.05*0.95/float64(runs)) }
 	// The expected false positive rate of the signed-rank test is 4.84% rather than 5%, because its
 	// statistic is discrete. That is the probability that the smaller rank sum of 20 differences is
@@ -244,7 +248,8 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 
 // The expected values for the four hypotheses were computed by hand.
 func TestHolmAdjust(t *testing.T) {
-	got, want := HolmAdjustPValues([]float64{0.01, 0.04, 0.03, 0.005}), []float64{0.03, 0.06, 0.06, 0.02}
+	got := HolmAdjustPValues([]float64{0.01, 0.04, 0.03, 0.005})
+	want := []float64{0.03, 0.06, 0.06, 0.02}
 	for i := range want {
 		assertNear(t, fmt.Sprintf("the adjusted p of hypothesis %d", i), got[i], want[i], 1e-12)
 	}

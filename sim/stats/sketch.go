@@ -140,14 +140,17 @@ func (s *Sketch) MergeScaled(other *Sketch, scale, weight float64) {
 		return
 	}
 	s.unpack()
-	cumulative, added := 0.0, uint64(0)
+	cumulative := 0.0
+	added := uint64(0)
 	for c := range other.nonEmptyBuckets() {
 		cumulative += float64(c.weight)
 		upTo := uint64(weight*cumulative/otherWeight + 0.5)
 		if n := upTo - added; n > 0 {
 			low, high := bucketBounds(c.row, c.column)
 			low, high = max(low, other.min), min(high, other.max)
-			middle, row, column := low+(high-low)/2, c.row, c.column
+			middle := low + (high-low)/2
+			row := c.row
+			column := c.column
 			if scale != 1 {
 				middle = int64(float64(float64(middle)*scale) + 0.5)
 				row, column = bucketRowAndColumn(middle)
@@ -238,7 +241,8 @@ func (s *Sketch) Quantile(q float64) float64 { return s.Quantiles([]float64{q})[
 // Quantiles returns the Quantile for each element of qs in a single pass. qs must be in ascending
 // order.
 func (s *Sketch) Quantiles(qs []float64) []float64 {
-	n, below := float64(s.Count()), 0.0
+	n := float64(s.Count())
+	below := 0.0
 	out := make([]float64, 0, len(qs))
 	target := 0.0 // cumulative weight that must be reached before the next requested quantile can occur
 	for c := range s.nonEmptyBuckets() {

@@ -45,7 +45,8 @@ func repeatValuesByWeight(values []int64, weights []uint64) []int64 {
 }
 
 func TestBucketsCoverAllValues(t *testing.T) {
-	row, column := 0, 0
+	row := 0
+	column := 0
 	for want := int64(0); ; {
 		low, high := bucketBounds(row, column)
 		if low != want || high < low || row > 0 && float64(high-low) > float64(low)/bucketsPerPowerOfTwo {
@@ -65,7 +66,8 @@ func TestBucketsCoverAllValues(t *testing.T) {
 		want = high + 1
 		column++
 		if column == bucketsPerPowerOfTwo {
-			row, column = row+1, 0
+			row++
+			column = 0
 		}
 	}
 }
@@ -243,7 +245,8 @@ func TestEmptyAndNilSketches(t *testing.T) {
 func TestBucketWeightsSumToCount(t *testing.T) {
 	values, weights := randomWeightedValues(4, 1000)
 	s := sketchOf(values, weights)
-	last, sum := int64(-1), uint64(0)
+	last := int64(-1)
+	sum := uint64(0)
 	for b := range s.Buckets() {
 		if b.Low <= last || b.High < b.Low || b.Weight == 0 {
 			t.Fatalf("bucket %v after %d", b, last)

@@ -51,8 +51,10 @@ func MannWhitney(a, b []float64) TestResult {
 	}
 	a, b = sortedCopy(a), sortedCopy(b)
 	u, ties := uStatistic(a, b)
-	n, m := len(a), len(b)
-	pairs, total := float64(n)*float64(m), float64(n+m)
+	n := len(a)
+	m := len(b)
+	pairs := float64(n) * float64(m)
+	total := float64(n + m)
 	if n*m <= maxPairsForExactMannWhitney {
 		return TestResult{Statistic: u, P: exactMannWhitneyP(a, b, math.Abs(u-pairs/2)), Exact: true}
 	}
@@ -75,14 +77,16 @@ func uStatistic(a, b []float64) (u, ties float64) {
 		if j < len(b) {
 			at = min(at, b[j])
 		}
-		firstA, firstB := i, j
+		firstA := i
+		firstB := j
 		for i < len(a) && a[i] == at {
 			i++
 		}
 		for j < len(b) && b[j] == at {
 			j++
 		}
-		inA, inB := float64(i-firstA), float64(j-firstB)
+		inA := float64(i - firstA)
+		inB := float64(j - firstB)
 		u += inA*float64(firstB) + inA*inB/2
 		t := inA + inB
 		ties += t*t*t - t
@@ -117,7 +121,8 @@ func exactMannWhitneyP(a, b []float64, deviation float64) float64 {
 		}
 		first = end
 	}
-	extreme, total := 0.0, 0.0
+	extreme := 0.0
+	total := 0.0
 	middle := float64(size) * float64(len(pooled)+1) // expected sum of the smaller sample's doubled ranks under the null hypothesis
 	for sum, count := range counts[size] {
 		if math.Abs(float64(sum)-middle) >= 2*deviation {

@@ -14,7 +14,8 @@ import (
 // values into samples of the original sizes for which isExtreme is true.
 func permutationTestPValue(a, b []float64, isExtreme func(a, b []float64) bool) float64 {
 	pooled := append(append([]float64{}, a...), b...)
-	hits, total := 0.0, 0.0
+	hits := 0.0
+	total := 0.0
 	for set := range uint64(1) << len(pooled) {
 		if bits.OnesCount64(set) != len(a) {
 			continue
@@ -47,7 +48,8 @@ func TestExactMannWhitneyPValueMatchesBruteForce(t *testing.T) {
 	s := rng.New(1, "tests", "samples")
 	for _, size := range [][2]int{{1, 1}, {1, 6}, {3, 4}, {5, 5}, {6, 4}, {7, 6}} {
 		for _, shift := range []float64{0, 1, 3} {
-			a, b := normalSample(&s, size[0], 0), normalSample(&s, size[1], shift)
+			a := normalSample(&s, size[0], 0)
+			b := normalSample(&s, size[1], shift)
 			label := fmt.Sprintf("%d and %d values, shift %g", size[0], size[1], shift)
 			u := MannWhitney(a, b)
 			middle := float64(size[0]*size[1]) / 2
@@ -110,7 +112,8 @@ func TestMannWhitneyHoldsSignificanceLevel(t *testing.T) {
 		{"Mann-Whitney, exact", func(d float64) TestResult { return MannWhitney(normalSample(&s, 20, 0), normalSample(&s, 15, d)) }},
 		{"Mann-Whitney", func(d float64) TestResult { return MannWhitney(normalSample(&s, 40, 0), normalSample(&s, 30, d)) }},
 	} {
-		rejected, detected := 0, 0
+		rejected := 0
+		detected := 0
 		for range int(samples) {
 			if c.test(0).P <= 0.05 {
 				rejected++

@@ -73,9 +73,11 @@ func (s *server) simulate(ctx context.Context, adviceIfSlow string, newCall func
 // result, the error contains them.
 func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
 	call.Home = s.Home
-	stdout, stderr := &limitedText{maxBytes: maxOutputBytes}, &limitedText{maxBytes: maxMessageBytes}
+	stdout := &limitedText{maxBytes: maxOutputBytes}
+	stderr := &limitedText{maxBytes: maxMessageBytes}
 	code, err := runChild(ctx, call, stdout, stderr)
-	output, messages := stdout.String(), stderr.String()
+	output := stdout.String()
+	messages := stderr.String()
 	switch {
 	case ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTimeLimit):
 		return "", ctx.Err()
@@ -105,12 +107,14 @@ func runChild(ctx context.Context, call Call, stdout, stderr io.Writer) (exitCod
 	cmd := exec.CommandContext(ctx, executable, ChildCommand)
 	cmd.Args[0] = "kafkasim"
 	cmd.Env = []string{"PWD=" + folder, "COLUMNS=" + outputColumns} // The server's variables may hold secrets.
-	cmd.Stdout, cmd.Stderr = stdout, stderr
+	cmd.Stdout = stdout
+	cmd.Stderr = stderr
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return 0, err
 	}
-	cmd.Cancel, cmd.WaitDelay = stdin.Close, killDelay
+	cmd.Cancel = stdin.Close
+	cmd.WaitDelay = killDelay
 	if err := cmd.Start(); err != nil {
 		return 0, err
 	}

@@ -50,7 +50,8 @@ func TestWaitForASlotCountsAgainstTheTimeLimit(t *testing.T) {
 			defer time.AfterFunc(busyFor, func() { <-s.slots }).Stop()
 			ctx, cancel := context.WithTimeoutCause(t.Context(), s.TimeLimit, errTimeLimit)
 			defer cancel()
-			start, remaining := time.Now(), time.Duration(0)
+			start := time.Now()
+			remaining := time.Duration(0)
 			_, err := s.simulate(ctx, "use fewer runs", func(d time.Duration) Call {
 				remaining = d
 				<-ctx.Done() // No process starts after the limit.

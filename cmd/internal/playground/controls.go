@@ -88,7 +88,8 @@ func (p *panel) addCluster(c *scenario.Cluster) {
 }
 
 func (p *panel) addGroup(spec *scenario.Spec, g *scenario.Group) {
-	members, label := g.MembersKeyValueForPods(g.InitialPodCount()), "Consumers"
+	members := g.MembersKeyValueForPods(g.InitialPodCount())
+	label := "Consumers"
 	if members != g.Members {
 		label = "Pods"
 	}
@@ -108,13 +109,17 @@ func (p *panel) addGroup(spec *scenario.Spec, g *scenario.Group) {
 
 // addAutoscaler offers two common autoscalers as starting points, and the main keys of the current one.
 func (p *panel) addAutoscaler(spec *scenario.Spec, g *scenario.Group) {
-	kind, low, high := "none", 1, g.InitialPodCount()
+	kind := "none"
+	low := 1
+	high := g.InitialPodCount()
 	for _, topic := range g.Topics {
 		high = max(high, g.PodCountForConsumers(spec.Topics[topic].Partitions))
 	}
 	a := g.Autoscaler
 	if a != nil {
-		kind, low, high = a.Kind, max(1, a.Min), a.Max
+		kind = a.Kind
+		low = max(1, a.Min)
+		high = a.Max
 	}
 	path := p.prefix + "autoscaler"
 	withoutAutoscaler := setEdit(p.prefix+"members", strconv.Itoa(g.MembersKeyValueForPods(max(1, g.InitialPodCount()))))

@@ -15,7 +15,8 @@ const fileName = "scenario"
 // prepare applies a request's edits, except those that would make the scenario invalid, and parses the
 // result. The Spec is nil if the view has problems.
 func (s *Server) prepare(ctx context.Context, r *request) (*scenario.Spec, *scenarioView) {
-	text, view := r.Text, &scenarioView{}
+	text := r.Text
+	view := &scenarioView{}
 	for i := 0; i < len(r.Edits) && ctx.Err() == nil; i++ {
 		if changed, err := s.applyEdit(text, r.Edits[i]); err != nil {
 			view.Rejection = err.Error()

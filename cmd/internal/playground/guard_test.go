@@ -32,7 +32,8 @@ func TestTokenHostAndOriginAreChecked(t *testing.T) {
 	} {
 		for _, route := range []string{"GET /?token=*", "GET /*/main.js", "GET /*/player/player.js", "GET /*/catalog", "POST /*/run"} {
 			method, path, _ := strings.Cut(strings.Replace(route, "*", c.token, 1), " ")
-			w, r := httptest.NewRecorder(), httptest.NewRequest(method, "http://"+c.host+path, strings.NewReader("{}"))
+			w := httptest.NewRecorder()
+			r := httptest.NewRequest(method, "http://"+c.host+path, strings.NewReader("{}"))
 			r.Header.Set("Origin", c.origin)
 			s.ServeHTTP(w, r)
 			if w.Code != c.want {
@@ -44,7 +45,8 @@ func TestTokenHostAndOriginAreChecked(t *testing.T) {
 
 func TestOnlyTheServedScenariosFilesAreRead(t *testing.T) {
 	messages := golden.NewMessages(t)
-	config, text := testConfig(), strings.Replace(healthyScenario, "acks: 1", "file: app.properties", 1)
+	config := testConfig()
+	text := strings.Replace(healthyScenario, "acks: 1", "file: app.properties", 1)
 	config.Source = []byte(text)
 	config.ReadFile = func(name string) ([]byte, error) {
 		if dependency.IsFile(name) {

@@ -56,7 +56,8 @@ func buildPanels(spec *scenario.Spec) (panels []panel) {
 		p.Kind = kind
 		if !seen[p.prefix] && !isDerived {
 			fill(&p)
-			panels, seen[p.prefix] = append(panels, p), true
+			panels = append(panels, p)
+			seen[p.prefix] = true
 		}
 	}
 	for i := range spec.Requests {

@@ -108,7 +108,8 @@ func BenchmarkTour(b *testing.B) {
 		requests := lessonRequests(b, l)
 		b.Run(l.Name, func(b *testing.B) {
 			for b.Loop() {
-				s, replayer := New(testConfig()), &replay.Replayer{}
+				s := New(testConfig())
+				replayer := &replay.Replayer{}
 				spec, _ := s.prepare(b.Context(), &requests[len(requests)-1])
 				if err := s.simulate(b.Context(), spec, replayer, &stream{writer: httptest.NewRecorder()}); err != nil {
 					b.Fatal(err)
@@ -144,7 +145,8 @@ func TestControlsShowTheEffectiveValues(t *testing.T) {
 }
 
 func TestTopicsWithTheSameNameHaveTheirOwnControls(t *testing.T) {
-	s, r := New(testConfig()), request{Text: `{scenario: two, duration: 9 s, clusters: {east: {brokers: 1}, west: {brokers: 1}}, topics: [
+	s := New(testConfig())
+	r := request{Text: `{scenario: two, duration: 9 s, clusters: {east: {brokers: 1}, west: {brokers: 1}}, topics: [
   {name: t, cluster: east, partitions: 1, replicas: 1}, {name: t, cluster: west, partitions: 1, replicas: 1}]}`}
 	_, view := s.prepare(t.Context(), &r)
 	if len(view.Problems) > 0 {

@@ -10,7 +10,8 @@ func TestPageShowsWhereTheTimeWent(t *testing.T) {
 	const waits = `[{"metric": "lag.time{group=billing}", "quantile": 1, "run": 1, "seconds": 8,
 	  "parts": [{"reason": "commit", "events": [{"event": "commit/sync", "side": "consumer", "seconds": 8}]}],
 	  "timeline": {"step": 10, "series": [{"reason": "commit", "seconds": [1, 8, 2]}]}}]`
-	s, r := New(testConfig()), request{Text: healthyScenario}
+	s := New(testConfig())
+	r := request{Text: healthyScenario}
 	cached := s.cache.find(post(t, s, r).Result.ID).set
 	cached.Waits = nil
 	if err := json.Unmarshal([]byte(waits), &cached.Waits); err != nil {

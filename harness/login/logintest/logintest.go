@@ -61,10 +61,14 @@ func (a *CertificateAuthority) issue(c *x509.Certificate) KeyPair {
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	c.SerialNumber, c.NotBefore, c.NotAfter = big.NewInt(time.Now().UnixNano()), time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
-	parent, signer := a.Certificate, a.Key
+	c.SerialNumber = big.NewInt(time.Now().UnixNano())
+	c.NotBefore = time.Now().Add(-time.Hour)
+	c.NotAfter = time.Now().Add(time.Hour)
+	parent := a.Certificate
+	signer := a.Key
 	if parent == nil {
-		parent, signer = c, key
+		parent = c
+		signer = key
 	}
 	der, err := x509.CreateCertificate(rand.Reader, c, parent, &key.PublicKey, signer)
 	if err != nil {

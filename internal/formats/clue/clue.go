@@ -63,7 +63,8 @@ func HasWeakSetting(ctx context.Context, name string, file io.Reader) bool {
 // only its start is searched.
 func search(ctx context.Context, file io.Reader, matches func(text string) bool) bool {
 	const chunkBytes, maxSearchedBytes = 64 << 10, 256 << 20
-	chunk, text := make([]byte, chunkBytes), ""
+	chunk := make([]byte, chunkBytes)
+	text := ""
 	for searched := 0; searched < maxSearchedBytes && ctx.Err() == nil; searched += chunkBytes {
 		n, err := io.ReadFull(file, chunk)
 		// A phrase may span two chunks. Without its zero bytes, UTF-16 is ASCII.

@@ -65,10 +65,12 @@ func Settings(text string) (all []Setting) {
 		return nil
 	}
 	var comments commentState
-	number, offset := 0, 0
+	number := 0
+	offset := 0
 	for line := range strings.Lines(text) {
 		start := offset
-		number, offset = number+1, offset+len(line)
+		number++
+		offset += len(line)
 		line = comments.strip(line)
 		if hasSettingWord(line) {
 			all = appendSettings(all, text[start:], len(line), number)
@@ -84,7 +86,8 @@ func appendSettings(all []Setting, text string, length, line int) []Setting {
 		for to = from; to < length && isKeyByte(text[to]); {
 			to++
 		}
-		key, before := text[from:to], text[max(0, from-margin):from]
+		key := text[from:to]
+		before := text[max(0, from-margin):from]
 		name := cmp.Or(SettingNamed(key), settingSuggestedBy(key))
 		// In acks=${ACKS:1}, the placeholder is the value of the setting before it.
 		if name == "" || strings.HasSuffix(before, "${") && len(all) > 0 && all[len(all)-1].ValueLine == line && all[len(all)-1].Name == name {
@@ -188,12 +191,14 @@ func (c *commentState) strip(line string) string {
 	if c.closer == "" {
 		for _, block := range [][2]string{{"/*", "*/"}, {"{{/*", "*/"}, {"{{- /*", "*/"}, {"<!--", "-->"}, {quotes, quotes}} {
 			if rest, isStart := strings.CutPrefix(trimmed, block[0]); isStart && !strings.Contains(rest, block[1]) {
-				c.closer, c.isComment = block[1], true
+				c.closer = block[1]
+				c.isComment = true
 				return ""
 			}
 		}
 		if strings.Count(line, quotes) == 1 {
-			c.closer, c.isComment = quotes, false
+			c.closer = quotes
+			c.isComment = false
 		}
 	} else if strings.Contains(line, c.closer) {
 		c.closer = ""

@@ -34,7 +34,9 @@ func withoutUnrelated(name, text string, all []Setting) []Setting {
 	around := func(s Setting, before, after int) string {
 		return strings.Join(lines[max(0, s.Line-1-before):min(len(lines), s.Line+after)], "\n")
 	}
-	isManual, isNear, isForKafka := map[int]bool{}, map[int]bool{}, ConcernsKafka(name) || ConcernsKafka(text)
+	isManual := map[int]bool{}
+	isNear := map[int]bool{}
+	isForKafka := ConcernsKafka(name) || ConcernsKafka(text)
 	for i, s := range all {
 		if i == 0 || s.Line != all[i-1].Line {
 			isManual[s.Line] = ContainsAny(around(s, commandLines, 0), "perf-test", "console-producer", "verifiable-producer", "kcat ", "kafkacat ")

@@ -53,7 +53,8 @@ func Override(base, overrides []Property) []Property { return overrideInOrder(ba
 // overrideInOrder joins lists, without the properties that a later list replaces.
 func overrideInOrder(lists ...[]Property) []Property {
 	type key struct{ name, profile string }
-	lastList, count := map[key]int{}, 0
+	lastList := map[key]int{}
+	count := 0
 	for i, list := range lists {
 		count += len(list)
 		if i == 0 {
@@ -105,7 +106,8 @@ func readEmbedded(name, text string, start Location, remaining *budget, depth in
 				found[i].Value = Interpolate(found[i].Value, nil)
 			}
 		}
-		lists, start.Line = append(lists, assignProfiles(found)), start.Line+strings.Count(document, "\n")
+		lists = append(lists, assignProfiles(found))
+		start.Line += strings.Count(document, "\n")
 	}
 	return limitProperties(overrideInOrder(lists...))
 }

@@ -20,7 +20,8 @@ type Expander struct {
 // Expand replaces the placeholders in a value. If the value is just one placeholder, it gets the location of
 // the replacement.
 func (e *Expander) Expand(p Property) Property {
-	pattern, whole := regex.Cached(e.Pattern), p.Value
+	pattern := regex.Cached(e.Pattern)
+	whole := p.Value
 	p.Value = pattern.ReplaceAllStringFunc(whole, func(match string) string {
 		value, ok := e.Lookup(pattern.FindStringSubmatch(match))
 		if !ok {
@@ -47,7 +48,9 @@ func (e *Expander) ExpandTree(root *yamltree.Node) *yamltree.Node {
 		p := e.Expand(Property{Value: n.Text})
 		n.Text = p.Value
 		if p.File != "" {
-			n.File, n.Line, n.IsBlock = p.File, p.Line, false
+			n.File = p.File
+			n.Line = p.Line
+			n.IsBlock = false
 		}
 	})
 }

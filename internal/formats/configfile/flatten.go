@@ -203,7 +203,8 @@ func ExpandPlaceholders(text string, lookup func(name string) (string, bool)) (e
 			if !strings.Contains(parts[0], ":") || strings.HasPrefix(parts[2], "?") {
 				return text, false
 			}
-			value, usedDefault = parts[2], true
+			value = parts[2]
+			usedDefault = true
 		}
 		text = strings.Replace(text, parts[0], strings.Trim(value, "`"), 1)
 	}

@@ -22,7 +22,8 @@ func newBudget() *budget { return &budget{maxNodes, maxExpandedBytes} }
 
 // spend reports whether the budget had enough left.
 func (b *budget) spend(nodes, bytes int) bool {
-	b.nodes, b.bytes = b.nodes-nodes, b.bytes-bytes
+	b.nodes -= nodes
+	b.bytes -= bytes
 	return !b.isExhausted()
 }
 

@@ -46,19 +46,25 @@ func (r *nestedReader) read(token string) {
 	case token[0] == '#' || strings.HasPrefix(token, "//"):
 	case token == "{":
 		name := r.prefixes[len(r.prefixes)-1] + r.key + strings.Join(r.words, "")
-		r.prefixes, r.key, r.words, r.lists = append(r.prefixes, strings.TrimSuffix(name, ".")+"."), "", nil, 0
+		r.prefixes = append(r.prefixes, strings.TrimSuffix(name, ".")+".")
+		r.key = ""
+		r.words = nil
+		r.lists = 0
 	case token == "}":
 		r.finish()
 		r.prefixes = r.prefixes[:max(1, len(r.prefixes)-1)]
 	case token == "[" && r.key != "":
 		r.lists++
 	case token == "]" && r.key == "" && len(r.words) > 0 && len(r.prefixes) == 1:
-		r.prefixes[0], r.words = strings.Join(r.words, "")+".", nil
+		r.prefixes[0] = strings.Join(r.words, "") + "."
+		r.words = nil
 		clear(r.indexes) // The tables of an array have the same name, but do not override each other.
 	case token == "[" || token == "]":
 		r.lists = max(0, r.lists-1)
 	case (token == "=" || token == ":") && r.key == "":
-		r.key, r.words, r.keyLine = strings.Join(r.words, ""), nil, r.at.Line
+		r.key = strings.Join(r.words, "")
+		r.words = nil
+		r.keyLine = r.at.Line
 	case token == "\n" && r.lists > 0:
 	case token == "\n" || token == "," && r.lists == 0:
 		r.finish()
@@ -71,7 +77,9 @@ func (r *nestedReader) read(token string) {
 func (r *nestedReader) finish() {
 	p := Property{Name: r.prefixes[len(r.prefixes)-1] + r.key, Value: strings.TrimSuffix(strings.Join(r.words, ""), ","), Location: Location{r.at.File, r.keyLine}}
 	hasValue := r.key != "" && len(r.words) > 0
-	r.key, r.words, r.lists = "", nil, 0
+	r.key = ""
+	r.words = nil
+	r.lists = 0
 	if !hasValue {
 		return
 	}
@@ -84,6 +92,7 @@ func (r *nestedReader) finish() {
 	case isKnown:
 		r.all[i] = p
 	default:
-		r.indexes[p.Name], r.all = len(r.all), append(r.all, p)
+		r.indexes[p.Name] = len(r.all)
+		r.all = append(r.all, p)
 	}
 }

@@ -23,7 +23,8 @@ func assignProfiles(document []Property) []Property {
 	for i := range document {
 		p := &document[i]
 		if prefix, name, _ := strings.Cut(p.Name, "."); strings.HasPrefix(prefix, "%") {
-			p.Profile, p.Name = prefix[1:], name
+			p.Profile = prefix[1:]
+			p.Name = name
 		} else if p.Profile == "" && !IsEnvVarName(p.Name) {
 			p.Profile = profile
 		}
@@ -36,7 +37,8 @@ func assignProfiles(document []Property) []Property {
 // ok reports whether the file configures such an application at all.
 func ProfileOfFile(name string) (profile string, ok bool) {
 	base := path.Base(name)
-	stem, extension := strings.TrimSuffix(base, path.Ext(base)), path.Ext(base)
+	stem := strings.TrimSuffix(base, path.Ext(base))
+	extension := path.Ext(base)
 	if path.Base(path.Dir(name)) == "config" && extension == ".json" && slices.Contains([]string{"default", "production", "staging", "development", "test"}, stem) {
 		return strings.TrimPrefix(stem, "default"), true
 	}
@@ -187,7 +189,8 @@ type profileEvaluator struct{ tokens, active []string }
 
 func (e *profileEvaluator) next() (token string) {
 	if len(e.tokens) > 0 {
-		token, e.tokens = e.tokens[0], e.tokens[1:]
+		token = e.tokens[0]
+		e.tokens = e.tokens[1:]
 	}
 	return token
 }

@@ -18,16 +18,19 @@ const maxPropertiesPerDocument = 2_000
 // shell script or a .env file. If a name appears twice, the last value wins.
 func ReadProperties(text string, start Location) ([]Property, error) {
 	var all []Property
-	lines, lastLine := strings.Split(text, "\n"), map[string]int{}
+	lines := strings.Split(text, "\n")
+	lastLine := map[string]int{}
 	exportPrefix := regex.Cached(`^(export|declare -x)\s+`)
 	for i := 0; i < len(lines); i++ {
-		text, line := strings.TrimLeft(lines[i], " \t\f"), start.Line+i
+		text := strings.TrimLeft(lines[i], " \t\f")
+		line := start.Line + i
 		if text == "" || text[0] == '#' || text[0] == '!' {
 			continue
 		}
 		var parts []string
 		for hasLineContinuation(text) {
-			parts, text = append(parts, text[:len(text)-1]), ""
+			parts = append(parts, text[:len(text)-1])
+			text = ""
 			i++
 			if i < len(lines) {
 				text = strings.TrimLeft(lines[i], " \t\f")
@@ -40,7 +43,8 @@ func ReadProperties(text string, start Location) ([]Property, error) {
 		if exported != "" || IsEnvVarName(p.Name) {
 			p.Value = unquoteEnvValue(p.Value)
 		}
-		all, lastLine[p.Name] = append(all, p), line
+		all = append(all, p)
+		lastLine[p.Name] = line
 		if len(lastLine) > maxPropertiesPerDocument {
 			return nil, fmt.Errorf("line %d: too many settings; the maximum is %d", line, maxPropertiesPerDocument)
 		}

@@ -73,14 +73,16 @@ func findExcessiveNesting(text string) (at hcl.Pos, found bool) {
 		hclsyntax.TokenTemplateInterp: hclsyntax.TokenTemplateSeqEnd, hclsyntax.TokenTemplateControl: hclsyntax.TokenTemplateSeqEnd,
 	}
 	tokens, _ := hclsyntax.LexConfig([]byte(text), "", hcl.InitialPos) // The parser reports invalid tokens.
-	open, depth := []bracket{{closer: hclsyntax.TokenCBrace}}, 0
+	open := []bracket{{closer: hclsyntax.TokenCBrace}}
+	depth := 0
 	for _, token := range tokens {
 		switch innermost := open[len(open)-1]; {
 		case closers[token.Type] != hclsyntax.TokenNil:
 			depth++
 			open = append(open, bracket{closer: closers[token.Type], depth: depth})
 		case token.Type == innermost.closer && len(open) > 1:
-			open, depth = open[:len(open)-1], innermost.depth-1
+			open = open[:len(open)-1]
+			depth = innermost.depth - 1
 			if token.Type == hclsyntax.TokenCBrack {
 				depth++
 			}

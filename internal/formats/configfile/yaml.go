@@ -10,8 +10,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // LocationOf returns the file and line of a value, which must not be nil.
@@ -56,7 +56,8 @@ func readYAML(text string, start Location, remaining *budget) (documents []*yaml
 	if strings.Count(text, "@") > 1 { // Maven's placeholders are not valid YAML.
 		text = regex.Cached(`(?m)(:\s+)(@[\w.-]+@)[ \t]*$`).ReplaceAllString(text, `$1"$2"`)
 	}
-	decoder, c := yaml.NewDecoder(strings.NewReader(text)), converter{start: start, remaining: remaining}
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	c := converter{start: start, remaining: remaining}
 	for {
 		var document yaml.Node
 		switch syntaxErr := decoder.Decode(&document); {
@@ -144,7 +145,9 @@ func (c *converter) convert(from *yaml.Node, at nesting) *yamltree.Node {
 		if from.Tag == "!!null" {
 			return nil
 		}
-		n.Kind, n.Text, n.Quoted = yamltree.Scalar, from.Value, from.Style&^yaml.TaggedStyle != 0
+		n.Kind = yamltree.Scalar
+		n.Text = from.Value
+		n.Quoted = from.Style&^yaml.TaggedStyle != 0
 		n.IsBlock = from.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0
 	}
 	return n
@@ -156,7 +159,8 @@ func (c *converter) convertEntries(content []*yaml.Node, at nesting) (entries []
 	index := map[string]int{}
 	set := func(e yamltree.Entry, replaces bool) {
 		if i, exists := index[e.Key]; !exists {
-			index[e.Key], entries = len(entries), append(entries, e)
+			index[e.Key] = len(entries)
+			entries = append(entries, e)
 		} else if replaces {
 			entries[i] = e
 		}

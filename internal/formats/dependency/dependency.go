@@ -37,7 +37,8 @@ func (c *Client) Version() (v kafkaconfig.LibraryVersion, isGuess bool) {
 	v = c.Versions.Min
 	for _, release := range c.Library.ReleasesWithNewDefaults() {
 		if release != c.Versions.Min && c.Versions.contains(release) {
-			v, isGuess = release, true
+			v = release
+			isGuess = true
 		}
 	}
 	if v == (kafkaconfig.LibraryVersion{}) {
@@ -103,7 +104,8 @@ func (f *Finder) ClientsOf(folder string) (clients []Client, root string) {
 	}
 	p := f.project(folders[i])
 	if !p.isResolved {
-		p.clients, p.isResolved = f.resolve(folders[i:]), true
+		p.clients = f.resolve(folders[i:])
+		p.isResolved = true
 	}
 	return slices.Clone(p.clients), folders[i]
 }
@@ -122,7 +124,8 @@ func (f *Finder) resolve(folders []string) (clients []Client) {
 			k, clients = len(clients), append(clients, f.newClient(&e, folders))
 		}
 		if e.pkg.defaults != "" {
-			clients[k].framework.name, clients[k].framework.defaults = e.pkg.name, e.pkg.defaults
+			clients[k].framework.name = e.pkg.name
+			clients[k].framework.defaults = e.pkg.defaults
 		}
 	}
 	return clients
@@ -160,7 +163,8 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 		}
 		allowed, at := f.findVersions(p.name, declared.pkg.ecosystem, folders)
 		if p.libraryVersions(allowed) != (Range{}) && at.File != "" {
-			c.Versions, c.VersionSource = p.libraryVersions(allowed), at
+			c.Versions = p.libraryVersions(allowed)
+			c.VersionSource = at
 			break
 		}
 	}
@@ -177,7 +181,8 @@ func (f *Finder) findVersions(name string, system ecosystem, folders []string) (
 		}
 		for _, v := range f.versionsIn(name, folder, manifest, folders) {
 			if at.File == "" || v.allowed.IsExact() {
-				allowed, at = v.allowed, v.at
+				allowed = v.allowed
+				at = v.at
 			}
 		}
 	}

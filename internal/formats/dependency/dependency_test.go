@@ -34,7 +34,8 @@ func TestClientsOfFolders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	texts, redacted := map[string]string{}, map[string]string{}
+	texts := map[string]string{}
+	redacted := map[string]string{}
 	for _, f := range archive.Files {
 		texts[f.Name], redacted[f.Name] = string(f.Data), Redact(f.Name, string(f.Data))
 		if !IsFile(f.Name) || strings.Contains(redacted[f.Name], "private") {

@@ -127,7 +127,8 @@ func (f *file) parse() (found []entry) {
 	}
 	text := Excerpt(f.name, f.effectiveText())
 	for _, pattern := range f.expressions() {
-		line, counted := 1, 0
+		line := 1
+		counted := 0
 		for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
 			group := func(name string) string {
 				if i := 2 * pattern.SubexpIndex(name); i > 0 && match[i] >= 0 {
@@ -136,7 +137,8 @@ func (f *file) parse() (found []entry) {
 				return ""
 			}
 			start := match[2*pattern.SubexpIndex("package")]
-			line, counted = line+strings.Count(text[counted:start], "\n"), start
+			line += strings.Count(text[counted:start], "\n")
+			counted = start
 			if pkg, isKnown := findPackage(f.ecosystem, group("package")); isKnown && group("test") == "" {
 				at := configfile.Location{File: f.name, Line: line}
 				found = append(found, entry{pkg, strings.TrimSpace(group("version")), group("indirect") != "", at})

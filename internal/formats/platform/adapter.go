@@ -129,9 +129,11 @@ func (a *Adapter) clamp(rules *Rules, s scenario.Setting) scenario.Setting {
 	if !hasRange || err != nil || written >= r.Min && (r.Max == 0 || written <= r.Max) {
 		return s
 	}
-	bound, value := "least", r.Min
+	bound := "least"
+	value := r.Min
 	if written > r.Min {
-		bound, value = "most", r.Max
+		bound = "most"
+		value = r.Max
 	}
 	s.Value = strconv.FormatInt(value, 10)
 	a.adjustments = append(a.adjustments, fmt.Sprintf("%s requires %s to be at %s %s, so the plan uses that value.", a.Platform.Name, s.Name, bound, s.Value))

@@ -72,7 +72,8 @@ func merge(old *yaml.Node, want *yamltree.Node) *yaml.Node {
 			n.Style = yaml.FlowStyle
 		}
 	case yamltree.Map:
-		n.Kind, n.Style = yaml.MappingNode, yaml.FlowStyle
+		n.Kind = yaml.MappingNode
+		n.Style = yaml.FlowStyle
 		for _, e := range want.Entries {
 			key, value := findEntry(old, e.Key)
 			n.Content = append(n.Content, key, merge(value, e.Value))

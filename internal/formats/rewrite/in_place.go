@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // SetInPlace returns a scenario's source with --set overrides applied. It skips and returns the
@@ -89,7 +89,8 @@ func ReplaceScalars(source string, edits []ScalarEdit) string {
 	lines := strings.Split(source, "\n")
 	for _, e := range edits {
 		line := []rune(lines[e.Node.Line-1])
-		left, right := string(line[:e.Node.Column-1]), string(line[e.Node.Column-1:])
+		left := string(line[:e.Node.Column-1])
+		right := string(line[e.Node.Column-1:])
 		if e.Node.Quoted {
 			right = quoted.ReplaceAllString(right, "")
 		} else {

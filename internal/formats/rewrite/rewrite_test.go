@@ -62,7 +62,8 @@ func TestSetHandlesCopiesImportsAndJSON(t *testing.T) {
 }
 
 func TestSetWritesTheSuggestionsOfShippedScenarios(t *testing.T) {
-	suggestion, count := regexp.MustCompile(`(?m)^#\s+--set ([^\s"']+)$`), 0
+	suggestion := regexp.MustCompile(`(?m)^#\s+--set ([^\s"']+)$`)
+	count := 0
 	for _, e := range scenarios.Embedded() {
 		if match := suggestion.FindSubmatch(e.Source); match != nil {
 			count++

@@ -116,7 +116,8 @@ func OfName(name string) (found Stage, ok bool) {
 	for i, word := range words {
 		s, isStage := Of(word)
 		if isStage && (s.Strength > Contextual || i == len(words)-1) && (!ok || s.Overrules(found)) {
-			found, ok = s, true
+			found = s
+			ok = true
 		}
 	}
 	return found, ok
@@ -173,7 +174,8 @@ func Words(name string) (words []string) {
 		name = regex.Cached(`([a-z0-9])(Tests?|Fixtures)\b`).ReplaceAllString(name, "$1-$2")
 	}
 	for _, word := range strings.FieldsFunc(strings.ToLower(name), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }) {
-		stem, last := strings.TrimRight(word, "0123456789"), len(words)-1
+		stem := strings.TrimRight(word, "0123456789")
+		last := len(words) - 1
 		switch s, isStage := Of(stem); {
 		case last >= 0 && (words[last] == "pre" || words[last] == "non") && s.Name == Prod && s.Strength == Strong:
 			words[last] += Prod

@@ -11,9 +11,12 @@ import (
 // too large to be a rate. If the column merely might be a counter or a per-row record count,
 // convertCounterToRates sets a warning.
 func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, values []float64) ([]float64, error) {
-	suspiciousRate, maxPlausibleRate := 1e6, 1e9 // These thresholds are in records per second, unless the column holds bytes.
+	// These thresholds are in records per second, unless the column holds bytes.
+	suspiciousRate := 1e6
+	maxPlausibleRate := 1e9
 	if h.Unit == Bytes {
-		suspiciousRate, maxPlausibleRate = 1e10, 1e13
+		suspiciousRate = 1e10
+		maxPlausibleRate = 1e13
 	}
 	isIncreasing, lowest, highest := looksLikeCounter(values)
 	switch {
@@ -36,7 +39,10 @@ func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, 
 // looksLikeCounter reports whether the values only increase, apart from sharp drops caused by
 // process restarts. It also returns the lowest and the highest value.
 func looksLikeCounter(values []float64) (isCounter bool, lowest, highest float64) {
-	previous, rises, falls, restarts := math.NaN(), 0, 0, 0
+	previous := math.NaN()
+	rises := 0
+	falls := 0
+	restarts := 0
 	lowest = math.Inf(1)
 	for _, value := range values {
 		switch {
@@ -49,7 +55,9 @@ func looksLikeCounter(values []float64) (isCounter bool, lowest, highest float64
 		case value < previous:
 			falls++
 		}
-		previous, lowest, highest = value, min(lowest, value), max(highest, value)
+		previous = value
+		lowest = min(lowest, value)
+		highest = max(highest, value)
 	}
 	return falls == 0 && restarts <= rises, lowest, highest
 }
@@ -58,7 +66,8 @@ func looksLikeCounter(values []float64) (isCounter bool, lowest, highest float64
 // has no predecessor and gets the rate of the second.
 func counterRatesPerSecond(at []time.Duration, values []float64) []float64 {
 	rates := make([]float64, len(values))
-	previous, first := -1, -1
+	previous := -1
+	first := -1
 	for i, value := range values {
 		rates[i] = math.NaN()
 		if math.IsNaN(value) {
@@ -71,7 +80,8 @@ func counterRatesPerSecond(at []time.Duration, values []float64) []float64 {
 			}
 			rates[i] = increase / (at[i] - at[previous]).Seconds()
 			if first >= 0 {
-				rates[first], first = rates[i], -1
+				rates[first] = rates[i]
+				first = -1
 			}
 		} else {
 			first = i

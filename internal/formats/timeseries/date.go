@@ -87,13 +87,16 @@ func (f *timeFormats) splitDate(cell string) []string {
 // parseTimestamp parses a date, a time of day or both. If the order of day and month is ambiguous,
 // dayFirst decides it.
 func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
-	date, clock := f.splitDate(cell), cell
+	date := f.splitDate(cell)
+	clock := cell
 	pattern := f.timeOfDayPattern
 	if date != nil {
 		if ts.at, err = parseDate(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
 			return ts, err
 		}
-		ts.wallClock.Date, ts.hasDate, ts.hasAmbiguousDayAndMonth = ts.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
+		ts.wallClock.Date = ts.at
+		ts.hasDate = true
+		ts.hasAmbiguousDayAndMonth = len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
 		clock = date[4]
 		if clock == "" {
 			return ts, nil
@@ -106,7 +109,9 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 	if parts == nil {
 		return ts, errors.New("is not a recognized time; use a format such as 14:30 or 2026-03-31 14:30")
 	}
-	hour, minute, second := parseDigits(parts[1]), parseDigits(parts[2]), parseDigits(parts[3])
+	hour := parseDigits(parts[1])
+	minute := parseDigits(parts[2])
+	second := parseDigits(parts[3])
 	if minute > 59 || second > 60 || date != nil && hour > 24 || parts[5] != "" && (hour < 1 || hour > 12) {
 		return ts, errors.New("is not a valid time of day; use a format such as 14:30")
 	}
@@ -127,15 +132,22 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 // parseDate returns a date as the time since 1970. The year is the first or the last field. If it
 // is last and the month is numeric, dayFirst selects whether the day precedes the month.
 func parseDate(first, second, third string, dayFirst bool) (time.Duration, error) {
-	year, month, day := first, second, third
+	year := first
+	month := second
+	day := third
 	switch {
 	case len(first) > 2:
 	case dayFirst || !isDigit(second[0]):
-		year, day = third, first
+		year = third
+		day = first
 	default:
-		year, month, day = third, first, second
+		year = third
+		month = first
+		day = second
 	}
-	y, m, d := parseDigits(year), parseMonth(month), parseDigits(day)
+	y := parseDigits(year)
+	m := parseMonth(month)
+	d := parseDigits(day)
 	if len(year) <= 2 {
 		y += 2000
 	}

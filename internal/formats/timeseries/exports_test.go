@@ -17,7 +17,8 @@ func readRates(source string) (start time.Duration, at []time.Duration, rates []
 	_, values, err := t.SumMatchingColumns("")
 	for i, rate := range values {
 		if !math.IsNaN(rate) {
-			at, rates = append(at, t.Times().At[i].Round(time.Second)), append(rates, math.Round(rate*10)/10)
+			at = append(at, t.Times().At[i].Round(time.Second))
+			rates = append(rates, math.Round(rate*10)/10)
 		}
 	}
 	return t.Times().TimeOfDay, at, rates, err

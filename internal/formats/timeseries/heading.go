@@ -72,9 +72,12 @@ func ParseHeading(heading string) HeadingInfo {
 	h.parseUnit(words)
 	switch {
 	case fn.period > 0:
-		h.RatePeriod, h.UnitMultiplier = fn.period, h.UnitMultiplier*fn.scaleFactor
+		h.RatePeriod = fn.period
+		h.UnitMultiplier = h.UnitMultiplier * fn.scaleFactor
 	case isCounterName(name, words):
-		h.IsCumulativeCounter, h.RatePeriod, h.Warning = true, 0, ""
+		h.IsCumulativeCounter = true
+		h.RatePeriod = 0
+		h.Warning = ""
 	}
 	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records && slices.ContainsFunc(words, func(w headingWord) bool { return isCountWord(w.normalized) })
 	if h.Quantity == UnknownQuantity && h.RatePeriod > 0 {
@@ -235,13 +238,15 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 		bytes, isAmbiguous, ok := parseDataUnit(w.original)
 		switch d, isTime := parseTimeUnit(w.normalized); {
 		case ok && isMeantAsDataUnit(w, neighbors, h.RatePeriod > 0):
-			h.Unit, h.UnitMultiplier = Bytes, h.UnitMultiplier*bytes
+			h.Unit = Bytes
+			h.UnitMultiplier = h.UnitMultiplier * bytes
 			if isAmbiguous {
 				prefix := strings.ToUpper(w.original[:1])
 				h.Err = fmt.Errorf("has the unit %s, which could mean bits or bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
 			}
 		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.nextWord == ""):
-			h.Unit, h.UnitMultiplier = Seconds, d.Seconds()
+			h.Unit = Seconds
+			h.UnitMultiplier = d.Seconds()
 		default:
 			h.UnitMultiplier *= multiplierOf(w, neighbors, h.RatePeriod > 0)
 		}

@@ -12,7 +12,8 @@ func (s *csvSheet) joinDateAndTimeColumns() {
 		if other == s.timeColumnIndex || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
 			continue
 		}
-		dateColumn, timeColumn := s.timeColumnIndex, other
+		dateColumn := s.timeColumnIndex
+		timeColumn := other
 		if s.hasTimesOfDay(dateColumn) {
 			dateColumn, timeColumn = timeColumn, dateColumn
 		}
@@ -34,14 +35,16 @@ func (s *csvSheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 		}
 	}
 	for _, r := range s.rows {
-		day, timeOfDay := r.cell(dateColumn), r.cell(timeColumn)
+		day := r.cell(dateColumn)
+		timeOfDay := r.cell(timeColumn)
 		if day == "" || timeOfDay == "" {
 			continue
 		}
 		if isHourColumn {
 			timeOfDay += ":" + twoDigitMinutes(r, minuteColumn)
 		}
-		r.cells[dateColumn], r.cells[timeColumn] = "", ""
+		r.cells[dateColumn] = ""
+		r.cells[timeColumn] = ""
 		r.cells[s.timeColumnIndex] = day + " " + timeOfDay
 	}
 }

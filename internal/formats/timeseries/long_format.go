@@ -93,11 +93,13 @@ func (s *csvSheet) groupRowsByLabels(labels []int) []labeledRowGroup {
 		key := s.formatLabels(i, labels)
 		index, ok := indexByLabels[key]
 		if !ok {
-			index, indexByLabels[key] = len(groups), len(groups)
+			index = len(groups)
+			indexByLabels[key] = len(groups)
 			g := labeledRowGroup{labels: key}
 			if metric >= 0 {
 				others := slices.Concat(labels[:metric], labels[metric+1:])
-				g.metricName, g.labels = s.rows[i].cell(labels[metric]), s.formatLabels(i, others)
+				g.metricName = s.rows[i].cell(labels[metric])
+				g.labels = s.formatLabels(i, others)
 			}
 			groups = append(groups, g)
 		}

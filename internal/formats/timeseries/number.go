@@ -148,7 +148,8 @@ func hasNumber(cell string) bool {
 
 // parseNumber parses a number with the given decimal separator and optional thousands separators.
 func parseNumber(cell string, decimal byte) (value float64, ok bool) {
-	mantissa, exponent := strings.Replace(cell, "\u2212", "-", 1), ""
+	mantissa := strings.Replace(cell, "\u2212", "-", 1)
+	exponent := ""
 	if i := strings.IndexAny(mantissa, "eE"); i >= 0 {
 		mantissa, exponent = mantissa[:i], mantissa[i:]
 	}
@@ -228,7 +229,8 @@ func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, Hea
 		info.RatePeriod = heading.RatePeriod
 	}
 	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity { // Take the byte unit from the heading if the cell has only a magnitude, such as 14.9K under "bytes/s".
-		info.Unit, info.UnitMultiplier = Bytes, info.UnitMultiplier*heading.UnitMultiplier
+		info.Unit = Bytes
+		info.UnitMultiplier = info.UnitMultiplier * heading.UnitMultiplier
 	}
 	return value, info, nil
 }
@@ -283,7 +285,9 @@ func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, e
 		if !ok {
 			return 0, false, fmt.Errorf("has the unknown unit %q; use a unit such as s, min or h", suffix[:end])
 		}
-		value, hasUnit, rest = value+term*unit.Seconds(), true, strings.TrimSpace(suffix[end:])
+		value += term * unit.Seconds()
+		hasUnit = true
+		rest = strings.TrimSpace(suffix[end:])
 	}
 	return value, hasUnit, nil
 }

@@ -31,7 +31,8 @@ func (s *csvSheet) toTable() (*Table, error) {
 			t.Notes = append(t.Notes, note)
 		}
 		if start := times[g.rowIndexes[0]]; i == 0 || start.at < first {
-			first, t.times.ClockTime = start.at, start.wallClock
+			first = start.at
+			t.times.ClockTime = start.wallClock
 		}
 	}
 	if !isWallClock {
@@ -61,7 +62,8 @@ func (t *Table) addRowGroupColumns(s *csvSheet, g labeledRowGroup, labels []int,
 		}
 		c := column{positionInFile: i + 1, timestamps: at, cells: make([]string, len(at)), lineNumbers: make([]int, len(at))}
 		for k, row := range g.rowIndexes {
-			c.cells[k], c.lineNumbers[k] = s.rows[row].cell(i), s.rows[row].lineNumber
+			c.cells[k] = s.rows[row].cell(i)
+			c.lineNumbers[k] = s.rows[row].lineNumber
 		}
 		t.columns = append(t.columns, c)
 		t.Headings = append(t.Headings, g.columnHeading(heading))
@@ -79,18 +81,22 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 	for k := 1; k < len(rows); k++ {
 		steps = append(steps, times[rows[k]].at-times[rows[k-1]].at)
 	}
-	typicalStep, totalShift := medianDuration(steps), time.Duration(0)
+	typicalStep := medianDuration(steps)
+	totalShift := time.Duration(0)
 	for k := 1; k < len(rows); k++ {
-		previous, next := times[rows[k-1]], &times[rows[k]]
+		previous := times[rows[k-1]]
+		next := &times[rows[k]]
 		next.at += totalShift
 		for isWallClock && !next.hasDate && next.at <= previous.at-day/2 { // Add a day when a time without a date jumps back by 12 hours or more, because it has wrapped at midnight.
 			next.at += day
 		}
 		if shift := daylightSavingShift(previous, *next, typicalStep); shift != 0 {
-			totalShift, next.at = totalShift+shift, next.at+shift
+			totalShift += shift
+			next.at += shift
 			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours", format.Date(next.wallClock.Date), 24+int(shift/time.Hour))
 		}
-		r, previousRow := s.rows[rows[k]], s.rows[rows[k-1]]
+		r := s.rows[rows[k]]
+		previousRow := s.rows[rows[k-1]]
 		switch {
 		case next.at == previous.at:
 			return "", fmt.Errorf("%s: the time %s appears twice, first on %s; keep one row per time, or add a column with each row's topic", r.location(), r.cell(s.timeColumnIndex), previousRow.location())
@@ -103,7 +109,8 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 
 // isNewestFirst reports whether the rows are in reverse chronological order.
 func isNewestFirst(rows []int, times []timestamp) bool {
-	backward, forward := 0, 0
+	backward := 0
+	forward := 0
 	for k := 1; k < len(rows); k++ {
 		switch cmp.Compare(times[rows[k]].at, times[rows[k-1]].at) {
 		case -1:

@@ -88,7 +88,8 @@ func ReadSeries(text string) (series []Series, warnings []string, err error) {
 		case response.Data.ResultType != "matrix":
 			return nil, nil, fmt.Errorf("the response has the type %q, which contains no time series%s", response.Data.ResultType, hint)
 		}
-		result, warnings = response.Data.Result, response.warningMessages()
+		result = response.Data.Result
+		warnings = response.warningMessages()
 	}
 	if err := json.Unmarshal(result, &series); err != nil {
 		return nil, nil, fmt.Errorf("invalid Prometheus series: %w%s", err, hint)

@@ -79,7 +79,8 @@ func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err 
 
 // parseColumn parses the values of a column at the column's own timestamps.
 func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, error) {
-	heading, c := t.Headings[column], &t.columns[column]
+	heading := t.Headings[column]
+	c := &t.columns[column]
 	info := ParseHeading(heading)
 	if info.Err != nil {
 		return info, nil, fmt.Errorf("the heading %q %w", heading, info.Err)
@@ -104,7 +105,9 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		}
 		values[i] = value * cellInfo.baseUnitFactor()
 		if value != 0 {
-			info.Unit, isUnitKnown, hasRateCells = cellInfo.Unit, true, cellInfo.RatePeriod > 0
+			info.Unit = cellInfo.Unit
+			isUnitKnown = true
+			hasRateCells = cellInfo.RatePeriod > 0
 		}
 	}
 	if info.RatePeriod > 0 || hasRateCells && !info.IsCumulativeCounter || info.Quantity > EgressTraffic {
@@ -124,7 +127,8 @@ func (t *Table) DescribeColumn(column int) HeadingInfo {
 			continue
 		}
 		if unit, err := parseUnitSuffix(suffix); err == nil && unit.RatePeriod > 0 && info.RatePeriod == 0 {
-			info.RatePeriod, info.Unit = unit.RatePeriod, max(info.Unit, unit.Unit)
+			info.RatePeriod = unit.RatePeriod
+			info.Unit = max(info.Unit, unit.Unit)
 			info.Quantity = cmp.Or(info.Quantity, IngressTraffic)
 		}
 		break
@@ -210,7 +214,8 @@ func (t *Table) groupByMetric(columns []int) [][]int {
 		k := slices.Index(names, name)
 		if k < 0 || !t.HasLabeledSeries {
 			k = len(metrics)
-			names, metrics = append(names, name), append(metrics, nil)
+			names = append(names, name)
+			metrics = append(metrics, nil)
 		}
 		metrics[k] = append(metrics[k], i)
 	}

@@ -35,7 +35,8 @@ func readSheet(text string, separator rune) (*csvSheet, error) {
 	case '|':
 		text = stripTableBorders(text)
 	case ' ':
-		text, separator = spacesToTabs(text), '\t'
+		text = spacesToTabs(text)
+		separator = '\t'
 	}
 	if at := regex.Cached(`(?m)^"?#([\pL/0-9]+[!?]|N/[ADV]|NV|#+)"?[\t;,|]`).FindStringIndex(text); at != nil {
 		return nil, fmt.Errorf("line %d: the row starts with a spreadsheet error; replace it with the time", 1+strings.Count(text[:at[0]], "\n"))
@@ -63,7 +64,9 @@ func readSheet(text string, separator rune) (*csvSheet, error) {
 // splitRows splits text into rows of trimmed cells, skipping empty rows.
 func splitRows(text string, separator rune) ([]row, error) {
 	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.Comment, r.FieldsPerRecord = separator, '#', -1
+	r.Comma = separator
+	r.Comment = '#'
+	r.FieldsPerRecord = -1
 	r.TrimLeadingSpace = separator != '\t' // Do not trim leading white space in tab-separated files, because that would drop empty cells.
 	var rows []row
 	for {
@@ -167,7 +170,8 @@ func (s *csvSheet) addHeadings(cells []string) {
 // padHeadings gives every column a heading, which may be empty. R and pandas write no heading for
 // their column of row numbers.
 func (s *csvSheet) padHeadings() {
-	maxCells, minCells := 0, 0
+	maxCells := 0
+	minCells := 0
 	for i, r := range s.rows {
 		maxCells = max(maxCells, len(r.cells))
 		if cellCount := len(r.cells); i == 0 || cellCount < minCells {
@@ -187,7 +191,8 @@ func (s *csvSheet) padHeadings() {
 func (s *csvSheet) column(i int) column {
 	c := column{positionInFile: i + 1, cells: make([]string, len(s.rows)), lineNumbers: make([]int, len(s.rows))}
 	for k, r := range s.rows {
-		c.cells[k], c.lineNumbers[k] = r.cell(i), r.lineNumber
+		c.cells[k] = r.cell(i)
+		c.lineNumbers[k] = r.lineNumber
 	}
 	return c
 }

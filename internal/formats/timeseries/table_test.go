@@ -75,7 +75,8 @@ func TestReadLocalesAndEncodings(t *testing.T) {
 		var values []float64
 		for i, rate := range rates {
 			if rate == rate { // Skip NaN, which marks a missing value and is the only value not equal to itself.
-				timesWithValue, values = append(timesWithValue, times.At[i].Round(time.Millisecond)), append(values, rate)
+				timesWithValue = append(timesWithValue, times.At[i].Round(time.Millisecond))
+				values = append(values, rate)
 			}
 		}
 		if !times.IsWallClock || times.TimeOfDay != 14*time.Hour+30*time.Minute || !slices.Equal(timesWithValue, []time.Duration{0, 30 * time.Minute}) || !slices.Equal(values, []float64{1200, 1234.5}) {

@@ -14,9 +14,12 @@ func detectSeparator(text string) (separator rune, rest string) {
 	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
 		return rune(hint[4]), "#\n" + after // Replace the "sep=" line with a comment, so that line numbers do not change.
 	}
-	separator, maxLines := ' ', 0
+	separator = ' '
+	maxLines := 0
 	for _, candidate := range "\t;|," {
-		lines, quoted, counted := 0, false, false
+		lines := 0
+		quoted := false
+		counted := false
 		for _, r := range text {
 			switch {
 			case r == '"':
@@ -24,11 +27,13 @@ func detectSeparator(text string) (separator rune, rest string) {
 			case r == '\n':
 				counted = false
 			case r == candidate && !quoted && !counted:
-				lines, counted = lines+1, true
+				lines++
+				counted = true
 			}
 		}
 		if lines > maxLines {
-			separator, maxLines = candidate, lines
+			separator = candidate
+			maxLines = lines
 		}
 	}
 	return separator, text
@@ -53,7 +58,8 @@ func stripTableBorders(text string) string {
 func spacesToTabs(text string) string {
 	text = regex.Cached(`(\d{1,4}[-./]\d{1,2}[-./]\d{1,4}) +(\d{1,2}:\d\d)`).ReplaceAllString(text, "${1}T$2")
 	var out strings.Builder
-	quoted, afterSpace := false, true
+	quoted := false
+	afterSpace := true
 	for _, r := range text {
 		if r == '"' {
 			quoted = !quoted

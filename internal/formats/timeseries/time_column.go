@@ -43,7 +43,8 @@ func (s *csvSheet) findTimeColumn() {
 			score++
 		}
 		if score > bestScore {
-			s.timeColumnIndex, bestScore = column, score
+			s.timeColumnIndex = column
+			bestScore = score
 		}
 	}
 	for _, r := range s.rows {
@@ -124,14 +125,16 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 		return dayFirst, true, err
 	}
 	lastRow := s.rows[len(s.rows)-1]
-	dayFirstScore, monthFirstScore := countOutOfOrderTimestamps(dayFirst), countOutOfOrderTimestamps(monthFirst)
+	dayFirstScore := countOutOfOrderTimestamps(dayFirst)
+	monthFirstScore := countOutOfOrderTimestamps(monthFirst)
 	if dayFirstScore == monthFirstScore {
 		if cell := lastRow.cell(s.timeColumnIndex); !strings.Contains(cell, ":") {
 			return nil, true, fmt.Errorf("%s: %q could be day/month or month/day; use a format such as 2026-03-31", lastRow.location(), cell)
 		}
 		// If rows have a time of day, they are minutes or hours apart rather than months, so choose
 		// the order of day and month that gives the shorter time range.
-		dayFirstScore, monthFirstScore = timeRangeSeconds(dayFirst), timeRangeSeconds(monthFirst)
+		dayFirstScore = timeRangeSeconds(dayFirst)
+		monthFirstScore = timeRangeSeconds(monthFirst)
 	}
 	if monthFirstScore < dayFirstScore {
 		return monthFirst, true, nil
@@ -142,7 +145,8 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 // countOutOfOrderTimestamps returns how many timestamps go against the prevailing order. That order
 // may be ascending or descending, because a file may list the newest row first.
 func countOutOfOrderTimestamps(times []timestamp) int {
-	backward, forward := 0, 0
+	backward := 0
+	forward := 0
 	for i := 1; i < len(times); i++ {
 		switch {
 		case times[i].at < times[i-1].at:
@@ -179,7 +183,8 @@ func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err
 	if err != nil {
 		return nil, false, err
 	}
-	values, hasUnit := make([]float64, len(s.rows)), make([]bool, len(s.rows))
+	values := make([]float64, len(s.rows))
+	hasUnit := make([]bool, len(s.rows))
 	for i, r := range s.rows {
 		if values[i], hasUnit[i], err = parseElapsedTime(r.cell(s.timeColumnIndex), decimal); err != nil {
 			return nil, false, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumnIndex), err)

@@ -72,7 +72,8 @@ func splitCompoundWord(normalized string) []string {
 	var tail []string
 	for _, unit := range []string{"second", "sec", "minute", "min", "hour", "day"} {
 		if before, ok := strings.CutSuffix(normalized, "per"+unit); ok && before != "" {
-			normalized, tail = before, []string{"per", unit}
+			normalized = before
+			tail = []string{"per", unit}
 			break
 		}
 	}
@@ -162,13 +163,15 @@ func valueOfMagnitudeWord(normalized string) float64 {
 // French Mo (octets). isAmbiguous is true for a unit such as mb, which may mean bytes or bits.
 func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 	name, perSecond := strings.CutSuffix(text, "ps")
-	factor, rest := 1.0, name
+	factor := 1.0
+	rest := name
 	power := 1 + strings.IndexAny("kmgt", strings.ToLower(name[:min(1, len(name))]))
 	if power > 0 && len(name) > 1 {
 		base := 1000.0
 		rest = name[1:]
 		if strings.HasPrefix(rest, "i") {
-			base, rest = 1024, rest[1:]
+			base = 1024
+			rest = rest[1:]
 		}
 		factor = math.Pow(base, float64(power))
 	}

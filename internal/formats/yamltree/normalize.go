@@ -20,7 +20,8 @@ func NormalizeSpaces(text string) string {
 // indented with tabs. The result may be wrong for a malformed file.
 func linesInsideBrackets(lines []string) []bool {
 	within := make([]bool, len(lines))
-	depth, quote := 0, byte(0)
+	depth := 0
+	quote := byte(0)
 	for i, line := range lines {
 		within[i] = depth > 0
 		for k := 0; k < len(line); k++ {

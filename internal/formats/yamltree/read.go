@@ -159,7 +159,8 @@ func (l *treeLoader) reportSyntaxError(err error, source string) {
 		l.add(startOfFile(), "invalid YAML: %v", err)
 		return
 	}
-	at, message := tokenPosition(yamlErr.GetToken()), yamlErr.GetMessage()
+	at := tokenPosition(yamlErr.GetToken())
+	message := yamlErr.GetMessage()
 	if l.hasSecrets {
 		message, _, _ = strings.Cut(message, `"`)
 		message, _, _ = strings.Cut(message, " character '") // Cut off the character that an "unknown escape" error quotes, because it may be part of a password.
@@ -334,7 +335,8 @@ func (c *tokenChecker) enterBlock(column int, tk *token.Token) {
 // The number of empty values is limited, because the YAML parser shifts all following tokens for
 // each one, which is slow.
 func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
-	next, column := tk.Next, tk.Position.Column
+	next := tk.Next
+	column := tk.Position.Column
 	if tk.Type == token.MappingValueType && tk.Prev != nil {
 		column = tk.Prev.Position.Column
 	}
@@ -378,7 +380,8 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 		n.Kind = Map
 		l.convertEntries(n, []*ast.MappingValueNode{from})
 	case *ast.SequenceNode:
-		n.Kind, n.Position = List, tokenPosition(from.Start)
+		n.Kind = List
+		n.Position = tokenPosition(from.Start)
 		for _, item := range from.Values {
 			if next := l.convertNode(item); !n.joinSplitItem(next) {
 				n.Items = append(n.Items, next)
@@ -387,11 +390,14 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 	case *ast.NullNode:
 		n.Kind = Empty
 	case *ast.StringNode:
-		n.Kind, n.Text = Scalar, from.Value
+		n.Kind = Scalar
+		n.Text = from.Value
 		tk := from.GetToken()
 		n.Quoted = tk.Type == token.SingleQuoteType || tk.Type == token.DoubleQuoteType
 	case *ast.LiteralNode:
-		n.Kind, n.Quoted, n.IsBlock = Scalar, true, true
+		n.Kind = Scalar
+		n.Quoted = true
+		n.IsBlock = true
 		if from.Value != nil {
 			n.Text = from.Value.Value
 		}

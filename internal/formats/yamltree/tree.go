@@ -151,7 +151,8 @@ func (n *Node) MergedOver(base *Node) *Node {
 	if !n.IsMap() || !base.IsMap() {
 		return cmp.Or(n, base)
 	}
-	merged, index := &Node{Kind: Map, Position: n.Position, Entries: slices.Clone(n.Entries)}, map[string]int{}
+	merged := &Node{Kind: Map, Position: n.Position, Entries: slices.Clone(n.Entries)}
+	index := map[string]int{}
 	for i, e := range n.Entries {
 		index[e.Key] = i
 	}
@@ -171,7 +172,8 @@ func (n *Node) Transformed(change func(*Node)) *Node {
 		return nil
 	}
 	clone := *n
-	clone.Items, clone.Entries = slices.Clone(n.Items), slices.Clone(n.Entries)
+	clone.Items = slices.Clone(n.Items)
+	clone.Entries = slices.Clone(n.Entries)
 	for i, item := range n.Items {
 		clone.Items[i] = item.Transformed(change)
 	}

@@ -30,14 +30,16 @@ type client struct {
 // collectClients collects the producers and groups of all applications, and of ScaledObjects whose
 // application is not among the files.
 func (b *builder) collectClients() {
-	b.ClientLocations, b.AcksFixes = map[string]configfile.Location{}, map[configfile.Location]inventory.Replacement{}
+	b.ClientLocations = map[string]configfile.Location{}
+	b.AcksFixes = map[configfile.Location]inventory.Replacement{}
 	b.EarlyCommits = map[string]inventory.EarlyCommit{}
 	if b.Profile != "" && !slices.ContainsFunc(b.found.Applications, func(a inventory.Application) bool {
 		return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool { return p.HasProfile(b.Profile) })
 	}) {
 		b.note(configfile.Location{}, true, "no application has the profile %s; check --profile", b.Profile)
 	}
-	producers, groups := b.findClients(kafkaconfig.ProducerScope), b.findClients(kafkaconfig.ConsumerScope)
+	producers := b.findClients(kafkaconfig.ProducerScope)
+	groups := b.findClients(kafkaconfig.ConsumerScope)
 	b.checkAllAcksWereRead(producers)
 	for i, s := range producers {
 		a := s.application
@@ -64,7 +66,8 @@ func (s *source) newGroup(g *parse.ApplicationClient) client {
 		c.name, c.spelling = s.nameOf(g)
 		c.isNamedAfterApplication = true
 		if g.Channel != "" && !strings.HasSuffix(c.name, g.Channel) {
-			c.name, c.spelling = c.name+"-"+g.Channel, ""
+			c.name = c.name + "-" + g.Channel
+			c.spelling = ""
 		}
 	}
 	if inventory.IsSourceFile(g.File) && strings.TrimRight(c.name, "-_.") != c.name { // It is only the prefix of a computed name.
@@ -152,7 +155,8 @@ func (b *builder) linkClients() {
 	}
 	for _, c := range all {
 		if len(c.topics) == 0 {
-			c.topics, c.topicDoubt = []string{b.mostSimilarTopic(c.name)}, "the application's settings name no topic"
+			c.topics = []string{b.mostSimilarTopic(c.name)}
+			c.topicDoubt = "the application's settings name no topic"
 		}
 	}
 	other := client{name: "app"}
@@ -251,7 +255,8 @@ func (c *client) settings() (all []setting) {
 	for _, s := range c.Settings {
 		converted := setting{Property: s.Property, doubt: s.Doubt, library: c.Library.Library}
 		if s.IsDefault {
-			converted.framework, converted.Location = c.Framework, c.Location
+			converted.framework = c.Framework
+			converted.Location = c.Location
 		} else if s.Doubt != "" {
 			converted.doubt = s.Location.String() + ": " + s.Doubt
 		}
@@ -271,7 +276,8 @@ func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
 
 // writeProducers writes the producers. A topic's producers get equal shares of its traffic.
 func (b *builder) writeProducers() {
-	traffic, producerCounts := b.chooseTraffic(), b.countProducersByTopic()
+	traffic := b.chooseTraffic()
+	producerCounts := b.countProducersByTopic()
 	b.out.Lines("producers:")
 	for i := range b.producers {
 		p := &b.producers[i]

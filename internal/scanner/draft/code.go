@@ -37,13 +37,15 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 	isMain := slices.Contains([]string{"main", "index", "app", "__init__", "Program"}, stem)
 	if isMain && path.Dir(c.File) != "." && (service == "" || path.Base(path.Dir(c.File)) != service) {
 		stem = path.Base(path.Dir(c.File))
-		file, isMain = stem+"/"+file, stem == "src"
+		file = stem + "/" + file
+		isMain = stem == "src"
 	}
 	switch folder := folderName(c.File); {
 	case c.ID != "" && !hasOther(func(other *parse.ApplicationClient) bool { return other.ID == c.ID }):
 		return c.ID, c.ID
 	case hasOther(func(other *parse.ApplicationClient) bool { return other.File == c.File }):
-		stem, file = fmt.Sprintf("%s-line-%d", stem, c.Line), fmt.Sprintf("%s:%d", file, c.Line)
+		stem = fmt.Sprintf("%s-line-%d", stem, c.Line)
+		file = fmt.Sprintf("%s:%d", file, c.Line)
 	case service != "" && (isMain || !hasOther(func(*parse.ApplicationClient) bool { return true })):
 		return service, service
 	case service == "" && folder != "" && !hasOther(func(other *parse.ApplicationClient) bool { return folderName(other.File) == folder }):
@@ -239,7 +241,8 @@ func (b *builder) clientsOfProgram(scope kafkaconfig.SettingScope, p *inventory.
 		k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) })
 		if k >= 0 {
 			same := &all[k]
-			same.Topics, same.EarlyCommit = append(same.Topics, c.Topics...), cmp.Or(same.EarlyCommit, c.EarlyCommit)
+			same.Topics = append(same.Topics, c.Topics...)
+			same.EarlyCommit = cmp.Or(same.EarlyCommit, c.EarlyCommit)
 			same.Ignored = append(same.Ignored, c.Ignored...)
 			if same.Group.Value == "" {
 				same.Group = c.Group

@@ -98,7 +98,9 @@ type builder struct {
 func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	b := &builder{Options: o, found: found, rejected: map[string]bool{}}
 	b.Ineffective = found.Ineffective
-	b.Notes, b.Spellings, b.Frameworks = slices.Clone(found.Notes), map[string]string{}, map[string]Framework{}
+	b.Notes = slices.Clone(found.Notes)
+	b.Spellings = map[string]string{}
+	b.Frameworks = map[string]Framework{}
 	b.Cluster = (&inventory.Cluster{})
 	if len(found.Clusters) > 0 {
 		b.Cluster = found.Clusters[0]
@@ -112,7 +114,9 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 		!slices.ContainsFunc(found.Applications, connectsToKafka) {
 		return &b.Draft, ErrNothingFound
 	}
-	b.definedTopics, b.definedProducers, b.definedGroups = len(b.topics), len(b.producers), len(b.groups)
+	b.definedTopics = len(b.topics)
+	b.definedProducers = len(b.producers)
+	b.definedGroups = len(b.groups)
 	b.linkClients()
 	b.collectDependencies()
 	b.topicCount = len(b.topics)
@@ -172,8 +176,12 @@ func (b *builder) note(at configfile.Location, affectsDurability bool, format st
 
 // write formats the whole scenario.
 func (b *builder) write() {
-	b.out, b.origins, b.entries = writer.Writer{}, map[int]origin{}, nil
-	b.StandIns, b.Replication, b.Creators = map[string]bool{}, map[string]inventory.Property{}, map[string]string{}
+	b.out = writer.Writer{}
+	b.origins = map[int]origin{}
+	b.entries = nil
+	b.StandIns = map[string]bool{}
+	b.Replication = map[string]inventory.Property{}
+	b.Creators = map[string]string{}
 	b.markClientStandIns()
 	b.out.Lines("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
 	b.out.Lines("# Check each value that is marked as a guess. Then delete the mark, because an objective")

@@ -45,7 +45,8 @@ func (b *builder) value(key string, p inventory.Property) bool {
 	if !b.valueFrom(key, p, p.Location.String()) {
 		return false
 	}
-	o, name := b.origins[b.out.Len()], strings.TrimSpace(key)
+	o := b.origins[b.out.Len()]
+	name := strings.TrimSpace(key)
 	terms := map[string]string{"profile": "the instance type", "kafka": "the Kafka version", "disk": "the disk size"}
 	name = cmp.Or(terms[name], strings.ReplaceAll(name, "_", " "))
 	o.rejection = name + " cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value)) + ", so a usual one is assumed"
@@ -118,7 +119,8 @@ func (b *builder) writeConfig(indent string, scope kafkaconfig.SettingScope, set
 }
 
 func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s setting) {
-	name, usual := s.Name, usualValue(s.Name, b.brokerCount)
+	name := s.Name
+	usual := usualValue(s.Name, b.brokerCount)
 	if s.library.HasOwnNames() {
 		name, s.Value = s.library.ToOwnSetting(scope, s.Name, s.Value)
 		_, usual = s.library.ToOwnSetting(scope, s.Name, usual)
@@ -128,7 +130,8 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 	isDurability := kafkaconfig.IsDurabilitySetting(s.Name) && s.Name != DefaultReplicationSetting
 	isValid := !isUnresolved(s.Value) && !b.rejected[fmt.Sprint(key, s.Location)]
 	if s.Name == "transactional.id" {
-		s.Value, isValid = "given", true
+		s.Value = "given"
+		isValid = true
 	}
 	switch {
 	case !isValid && isDurability:

@@ -19,7 +19,8 @@ const maxGroupsPerTopic = 32
 
 // countParts returns the number of scenarios that the topics and clients need, given the text for all of them.
 func (b *builder) countParts() int {
-	count, groupsByTopic := 1, map[string]int{}
+	count := 1
+	groupsByTopic := map[string]int{}
 	if len(b.Text) > yamltree.MaxSourceBytes {
 		count = len(b.Text)/partBytes + 1
 	}
@@ -68,11 +69,17 @@ func shareOf[T any](all []T, k, count int) []T {
 // newPart returns the builder for the k-th share of the topics and clients, and for the topics that they use.
 func (b *builder) newPart(k, count int) *builder {
 	part := *b
-	part.Notes, part.Assumptions, part.rejected = nil, slices.Clone(b.Assumptions), maps.Clone(b.rejected)
-	part.producers, part.groups, part.topics = shareOf(b.producers, k, count), shareOf(b.groups, k, count), nil
-	isOwn, isUsed := map[string]bool{}, map[string]bool{}
+	part.Notes = nil
+	part.Assumptions = slices.Clone(b.Assumptions)
+	part.rejected = maps.Clone(b.rejected)
+	part.producers = shareOf(b.producers, k, count)
+	part.groups = shareOf(b.groups, k, count)
+	part.topics = nil
+	isOwn := map[string]bool{}
+	isUsed := map[string]bool{}
 	for _, t := range shareOf(b.topics, k, count) {
-		isOwn[t.Name], isUsed[t.Name] = true, true
+		isOwn[t.Name] = true
+		isUsed[t.Name] = true
 	}
 	for _, c := range slices.Concat(pointers(part.producers), pointers(part.groups)) {
 		if !b.hasClient("producers."+c.name) && !b.hasClient("consumers."+c.name) { // The stand-in for the unknown producers may have all topics.

@@ -85,7 +85,8 @@ func (p *Provenance) SetPath(path string) string {
 // describeStandIns adds an assumption for each kind of stand-in that affects durability.
 func (b *builder) describeStandIns() {
 	assume := func(format string, args ...any) { b.Assumptions = append(b.Assumptions, fmt.Sprintf(format, args...)) }
-	brokers, zones := format.Count(b.brokerCount, "broker"), format.Count(min(usualNodeCount, b.brokerCount), "zone")
+	brokers := format.Count(b.brokerCount, "broker")
+	zones := format.Count(min(usualNodeCount, b.brokerCount), "zone")
 	switch {
 	case b.Cluster.Format == "":
 		assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.", brokers, zones)

@@ -18,10 +18,12 @@ func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 		override := p.Workaround.Name + ": " + p.Workaround.Value
 		switch {
 		case l.id == manifestLineID && p.Workaround.Name != "" && !slices.Contains(b.brokerOverrides, override):
-			b.brokerOverrides, changed = append(b.brokerOverrides, override), true
+			b.brokerOverrides = append(b.brokerOverrides, override)
+			changed = true
 			b.note(b.Cluster.Location, false, "%s is not modelled, so it is turned off", p.Workaround.Name)
 		case l.id != "" && !b.rejected[l.id]:
-			b.rejected[l.id], changed = true, true
+			b.rejected[l.id] = true
+			changed = true
 			if p.Workaround.Name != "" { // The message has advice for a scenario.
 				l.rejection = p.Workaround.Name + " is not modelled, so it is turned off"
 			}
@@ -55,7 +57,8 @@ func (b *builder) simplify(problems []scenario.Problem) (changed bool) {
 		if i < 0 || b.rejected[id] {
 			continue
 		}
-		b.rejected[id], changed = true, true
+		b.rejected[id] = true
+		changed = true
 		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
 			Location: b.entries[i].removeSettings(), Text: "these settings cannot be simulated: " + p.Message, AffectsDurability: true, IsUnread: true,
 		})

@@ -34,7 +34,10 @@ func (d *Draft) SummaryWith(spec *scenario.Spec) string {
 func DescribeCluster(spec *scenario.Spec, hasZooKeeper bool) string {
 	var phrases []string
 	clusters := *spec
-	clusters.Topics, clusters.Producers, clusters.Groups = nil, nil, nil // Listing their settings is slow.
+	// Listing their settings is slow.
+	clusters.Topics = nil
+	clusters.Producers = nil
+	clusters.Groups = nil
 	for _, e := range clusters.EffectiveSettings()[0].Settings {
 		if !e.IsSize {
 			continue

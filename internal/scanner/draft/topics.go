@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -27,9 +27,11 @@ func (t *topic) path() string { return "topics." + t.Name }
 
 // collectTopics collects the topics. Of several definitions, the first is used.
 func (b *builder) collectTopics() {
-	indexBySpelling, isTaken := map[string]int{}, map[string]bool{}
+	indexBySpelling := map[string]int{}
+	isTaken := map[string]bool{}
 	add := func(t inventory.Topic) {
-		spelling, base := t.Name, toName(t.Name)
+		spelling := t.Name
+		base := toName(t.Name)
 		t.Name = base
 		for n := 2; isTaken[t.Name]; n++ {
 			t.Name = fmt.Sprintf("%s-%d", base, n)
@@ -37,7 +39,8 @@ func (b *builder) collectTopics() {
 		if t.Name != spelling {
 			b.Spellings["topics."+t.Name] = spelling
 		}
-		indexBySpelling[spelling], isTaken[t.Name] = len(b.topics), true
+		indexBySpelling[spelling] = len(b.topics)
+		isTaken[t.Name] = true
 		b.topics = append(b.topics, topic{Topic: t, isDefined: true})
 	}
 	for _, t := range b.found.TopicsOf(nil) {
@@ -113,7 +116,8 @@ func (b *builder) writeTopics() {
 func (b *builder) writeReplicationFactor(t *topic) {
 	const key = "    replication_factor"
 	replicas, isAbsent := b.replicationOf(t)
-	b.Replication[t.path()], b.StandIns[t.path()+".replication_factor"] = replicas, isAbsent
+	b.Replication[t.path()] = replicas
+	b.StandIns[t.path()+".replication_factor"] = isAbsent
 	reason := "no file sets it for the topic or as the brokers' default"
 	if conflict, differs := configfile.Find(b.Cluster.Conflicts, DefaultReplicationSetting); differs {
 		reason = "the brokers have different defaults, such as " + conflict.Location.String()
@@ -155,7 +159,9 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 	case t.isDefined:
 		replicas.Location = t.Location
 	}
-	replicas.Name, replicas.Value = DefaultReplicationSetting, "1" // Kafka's default
+	// Kafka's default
+	replicas.Name = DefaultReplicationSetting
+	replicas.Value = "1"
 	return replicas, false
 }
 

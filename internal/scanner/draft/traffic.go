@@ -42,15 +42,21 @@ func (b *builder) chooseTraffic() traffic {
 	if b.traffic.source != "" {
 		return b.traffic
 	}
-	rate, origin, division := b.RecordsPerSecond, "from --rate", "divided equally among the topics"
+	rate := b.RecordsPerSecond
+	origin := "from --rate"
+	division := "divided equally among the topics"
 	var x export
 	if rate == 0 {
 		x, b.traffic.file = b.readTrafficFiles()
-		rate, origin = x.total.PeakWithoutBursts(), "the peak in "+b.traffic.file
+		rate = x.total.PeakWithoutBursts()
+		origin = "the peak in " + b.traffic.file
 	}
-	isAssumed, source := rate == 0, ShareOfKnownTraffic+format.RateInHundredths(rate)
+	isAssumed := rate == 0
+	source := ShareOfKnownTraffic + format.RateInHundredths(rate)
 	if isAssumed {
-		rate, origin, source = AssumedRate, "an assumption; set it with --rate", "the files do not give the traffic"
+		rate = AssumedRate
+		origin = "an assumption; set it with --rate"
+		source = "the files do not give the traffic"
 	}
 	shares, missing := x.topicShares(b.topics)
 	if shares != nil {
@@ -84,7 +90,8 @@ func (b *builder) readTrafficFiles() (first export, path string) {
 		}
 		x, err := readExport(f.Text, func(name string) bool { return isTopic[name] })
 		if err == nil {
-			first, path = x, f.Path
+			first = x
+			path = f.Path
 		} else if isMeantAsTraffic(f) {
 			b.note(at, false, "not read as traffic: %v", err)
 		}
@@ -139,7 +146,8 @@ func peakToTroughOf(trace *scenario.RateCurve) float64 {
 	if len(trace.Points) == 0 || trace.Points[len(trace.Points)-1].At < minLength {
 		return 0
 	}
-	peak, mean := trace.PeakWithoutBursts(), trace.MeanRate(0, trace.Points[len(trace.Points)-1].At)
+	peak := trace.PeakWithoutBursts()
+	mean := trace.MeanRate(0, trace.Points[len(trace.Points)-1].At)
 	if ratio := peak / max(2*mean-peak, peak/maxRatio); ratio >= minRatio {
 		return ratio
 	}

@@ -53,7 +53,8 @@ func readRateColumns(text string, isTopic func(string) bool) (export, error) {
 	if err := checkDisjoint(columns); err != nil {
 		return export{}, err
 	}
-	x, indexes := export{columns: len(columns), shares: map[string]float64{}}, make([]int, len(columns))
+	x := export{columns: len(columns), shares: map[string]float64{}}
+	indexes := make([]int, len(columns))
 	for i, c := range columns {
 		indexes[i] = c.index
 	}
@@ -102,8 +103,10 @@ func sumOfRates(rates []float64) (sum float64) {
 // It removes topics and brokers from the table's headings. Otherwise, email-sent would be read as a metric, and the end
 // of "Broker 1 MB/s" as a record size.
 func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (columns []rateColumn, unused []string) {
-	words, values := regex.Cached(headingWordPattern), table.ValueColumnIndexes()
-	headings, byUnit := slices.Clone(table.Headings), map[timeseries.Unit][]rateColumn{}
+	words := regex.Cached(headingWordPattern)
+	values := table.ValueColumnIndexes()
+	headings := slices.Clone(table.Headings)
+	byUnit := map[timeseries.Unit][]rateColumn{}
 	isShared := sharedWords(table.Headings, values)
 	for _, i := range values {
 		c := rateColumn{index: i, heading: headings[i]}
@@ -121,7 +124,8 @@ func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (column
 			return word
 		})
 		if timeseries.ParseHeading(anonymous).RatePeriod == timeseries.ParseHeading(table.Headings[i]).RatePeriod { // The number is not that of "per 5 min".
-			c.broker, table.Headings[i] = anonymous != table.Headings[i], anonymous
+			c.broker = anonymous != table.Headings[i]
+			table.Headings[i] = anonymous
 		}
 		if info := table.DescribeColumn(i); info.Quantity == timeseries.IngressTraffic && info.RatePeriod > 0 {
 			byUnit[info.Unit] = append(byUnit[info.Unit], c)
@@ -213,7 +217,8 @@ func (t *traffic) splitByRate(all client) (producers []client) {
 	highest := math.Inf(1)
 	for _, name := range topics {
 		if share := max(t.shares[name], minorShare); share*1.1 < highest {
-			highest, producers = share, append(producers, client{name: all.name + "-" + name[:min(len(name), 180)]})
+			highest = share
+			producers = append(producers, client{name: all.name + "-" + name[:min(len(name), 180)]})
 		}
 		last := &producers[len(producers)-1]
 		last.topics = append(last.topics, name)

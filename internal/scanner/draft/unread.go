@@ -21,11 +21,13 @@ func (b *builder) checkReplicationWasRead() {
 
 // noteUnreadReplication does so for one replication factor, which find returns from a text.
 func (b *builder) noteUnreadReplication(replicas int, find func(name, text string) []clue.Setting) {
-	isRead, isWeakTopic := map[configfile.Location]bool{}, map[string]bool{}
+	isRead := map[configfile.Location]bool{}
+	isWeakTopic := map[string]bool{}
 	for _, t := range slices.Concat(b.found.Topics, b.topicsOfApplications()) {
 		if count, _ := inventory.Count(t.ReplicationFactor); count == replicas { // A variable is read where it is used.
 			isWeakTopic[t.Name] = true
-			isRead[t.ReplicationFactor.Location], isRead[configfile.Location{File: path.Dir(t.ReplicationFactor.File)}] = true, true
+			isRead[t.ReplicationFactor.Location] = true
+			isRead[configfile.Location{File: path.Dir(t.ReplicationFactor.File)}] = true
 		}
 	}
 	for i := range b.found.Applications {

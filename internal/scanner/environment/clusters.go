@@ -19,7 +19,8 @@ func (g *group) environments(files []inventory.File, found *inventory.Inventory)
 	v := g.withoutReplaced(found)
 	add := func(cluster string, clusters []*inventory.Cluster, topics []inventory.Topic) {
 		part := *v
-		part.Clusters, part.Topics = clusters, topics
+		part.Clusters = clusters
+		part.Topics = topics
 		all = append(all, &Environment{Name: g.name, Path: g.path, Kind: g.kind, Files: files, Inventory: &part, group: g, cluster: cluster})
 	}
 	for i, name := range v.ClusterNames() {
@@ -68,7 +69,8 @@ func (e *Environment) nameAfterCluster(all []*inventory.Cluster) {
 // folderName returns the nearest folder above a file whose name is not generic, or else the file's own name.
 func folderName(file string) string {
 	for folder := path.Dir(file); folder != path.Dir(folder); folder = path.Dir(folder) {
-		name, isListed := path.Base(folder), isEnvironmentsFolder(path.Base(path.Dir(folder)))
+		name := path.Base(folder)
+		isListed := isEnvironmentsFolder(path.Base(path.Dir(folder)))
 		if !isCommonName(name) && (isListed || !isGeneric(name) && !isEnvironmentsFolder(name) && name != "files" && name != "roles") {
 			return name
 		}
@@ -104,10 +106,12 @@ func (g *group) assignClients(v *inventory.Inventory, all []*Environment) {
 		homes[a.Location] = append(homes[a.Location], g.findHomes(all, hostsOf(a), a.File)...)
 	}
 	for _, p := range slices.Concat(v.Programs, v.Programs) { // Twice, because programs may share settings.
-		own, places := append(g.findHomes(all, p.Hosts, ""), homes[p.Location]...), []configfile.Location{p.Location}
+		own := append(g.findHomes(all, p.Hosts, ""), homes[p.Location]...)
+		places := []configfile.Location{p.Location}
 		for i := range v.Applications {
 			if a := &v.Applications[i]; mayConfigure(a, p) {
-				own, places = append(own, homes[a.Location]...), append(places, a.Location)
+				own = append(own, homes[a.Location]...)
+				places = append(places, a.Location)
 			}
 		}
 		own = slices.DeleteFunc(slices.Clone(all), func(e *Environment) bool { return !slices.Contains(own, e) })

@@ -224,13 +224,15 @@ func (d *discovery) reader(g *group) func() *inventory.Inventory {
 	i := slices.IndexFunc(d.readings, func(r reading) bool { return slices.Equal(r.members, g.members) })
 	if i < 0 {
 		read := sync.OnceValue(func() *inventory.Inventory { return readInventory(g.files(), g.dependencies) })
-		i, d.readings = len(d.readings), append(d.readings, reading{g.members, read})
+		i = len(d.readings)
+		d.readings = append(d.readings, reading{g.members, read})
 	}
 	return d.readings[i].read
 }
 
 func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File, isDeployed map[string]bool) ([]*Environment, error) {
-	d.members, d.readings = d.labelFiles(files, isDeployed), nil
+	d.members = d.labelFiles(files, isDeployed)
+	d.readings = nil
 	for _, m := range d.members {
 		if l, isSpare := d.spareLabels[m.Path]; isSpare {
 			m.label = l
@@ -238,7 +240,8 @@ func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File
 	}
 	d.shareProfileFiles()
 	groups := d.findGroups()
-	readers, found := make([]func() *inventory.Inventory, len(groups)), make([][]*Environment, len(groups))
+	readers := make([]func() *inventory.Inventory, len(groups))
+	found := make([][]*Environment, len(groups))
 	for i, g := range groups {
 		readers[i] = d.reader(g)
 	}
@@ -329,10 +332,13 @@ func (d *discovery) addNotes(g *group) {
 // isCoveredBy reports whether narrower groups, such as prod-eu and prod-us, use all that a group such as prod has.
 // A shared file that they replace only holds defaults, unless no name shows that they are environments.
 func (g *group) isCoveredBy(groups []*group) bool {
-	isUsed, hasNarrower, hasNamed := map[*member]bool{}, false, false
+	isUsed := map[*member]bool{}
+	hasNarrower := false
+	hasNamed := false
 	for _, other := range groups {
 		if other.isNarrowerThan(&g.label) && !g.isLooseDevelopment() && !other.isDemoted {
-			hasNarrower, hasNamed = true, hasNamed || !other.isImplied
+			hasNarrower = true
+			hasNamed = hasNamed || !other.isImplied
 			for _, m := range other.members {
 				isUsed[m] = true
 			}

@@ -30,7 +30,8 @@ func TestScripts(t *testing.T) {
 		var files []inventory.File
 		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
-			o, production := Options{Roots: []string{"."}}, ""
+			o := Options{Roots: []string{"."}}
+			production := ""
 			d.MaybeScanArgs(t, "root", &o.Roots[0])
 			d.MaybeScanArgs(t, "name", &o.Name)
 			d.MaybeScanArgs(t, "cluster", &o.Cluster)
@@ -84,10 +85,12 @@ func parseFiles(archive string) (files []inventory.File) {
 		file := inventory.File{Path: f.Name, Text: string(f.Data)}
 		if names := strings.Fields(f.Name); len(names) > 1 {
 			folder, name := path.Split(names[0])
-			file.Path, file.Rendering = folder+"rendered-"+name, &inventory.Rendering{Entry: names[0], Base: names[1], Inputs: names[2:]}
+			file.Path = folder + "rendered-" + name
+			file.Rendering = &inventory.Rendering{Entry: names[0], Base: names[1], Inputs: names[2:]}
 		}
 		if inventory.IsSourceFile(f.Name) {
-			file.Code, file.Text = &inventory.Code{Hosts: inventory.BrokerHosts(file.Text)}, ""
+			file.Code = &inventory.Code{Hosts: inventory.BrokerHosts(file.Text)}
+			file.Text = ""
 		}
 		file.IsInImage = strings.HasPrefix(f.Name, "image/")
 		files = append(files, file)

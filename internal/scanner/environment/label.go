@@ -75,7 +75,8 @@ func (l *label) add(words ...string) {
 		if canonical == stage.Prod && l.kind != Production || slices.Contains(strings.Split(l.name, "-"), word) {
 			continue
 		}
-		l.words, l.name = append(slices.Clip(l.words), canonical), strings.TrimPrefix(l.name+"-"+word, "-")
+		l.words = append(slices.Clip(l.words), canonical)
+		l.name = strings.TrimPrefix(l.name+"-"+word, "-")
 	}
 	l.words = slices.DeleteFunc(slices.Clone(l.words), func(word string) bool { return word == stage.Prod })
 	if l.kind == Production {
@@ -200,7 +201,8 @@ func (b *labeller) surveyEnvironment(e *element) {
 
 // split returns the elements of a path below the nearest root. It omits the folders of a Java package.
 func (b *labeller) split(name string, r role) (elements []element) {
-	name, start := path.Clean(name), 0
+	name = path.Clean(name)
+	start := 0
 	for _, root := range b.roots {
 		if name == root {
 			return nil
@@ -209,7 +211,8 @@ func (b *labeller) split(name string, r role) (elements []element) {
 			start = max(start, len(prefix))
 		}
 	}
-	parts, isPackage := strings.Split(name[start:], "/"), false
+	parts := strings.Split(name[start:], "/")
+	isPackage := false
 	for i, part := range parts {
 		start += len(part) + 1
 		e := element{path: name[:start-1], name: part, isFile: i == len(parts)-1}
@@ -279,7 +282,9 @@ func (l *label) apply(e *element, m mention) {
 		l.doubt = "of the word " + m.word + " in " + e.path
 	}
 	if m.word != "" {
-		l.kind, l.hasStage, l.isExample = max(l.kind, m.deployedKind(l.isVariant)), true, m.Name == stage.Example && !e.isFile
+		l.kind = max(l.kind, m.deployedKind(l.isVariant))
+		l.hasStage = true
+		l.isExample = m.Name == stage.Example && !e.isFile
 	}
 	l.add(e.labelWords(m)...)
 }
@@ -324,6 +329,8 @@ func labelName(name, file string, isVariant bool) (l label) {
 
 // qualify narrows a label by further words.
 func (l *label) qualify(file string, words []string) {
-	l.isImplied, l.isVariant, l.path = l.isShared(), true, cmp.Or(l.path, file)
+	l.isImplied = l.isShared()
+	l.isVariant = true
+	l.path = cmp.Or(l.path, file)
 	l.add(words...)
 }

@@ -123,7 +123,8 @@ func (m *member) isRestarted() bool {
 // findLaptopFiles returns the paths of the Compose clusters that have one broker or are advertised on localhost.
 func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 	const onLaptop = `(?im)^[^#\n]*(advertise.*` + localAddress + `|host\.docker\.internal|image:.*redpanda)`
-	isLaptop, text := map[string]bool{}, strings.Builder{}
+	isLaptop := map[string]bool{}
+	text := strings.Builder{}
 	var files []inventory.File
 	for _, m := range composeFiles {
 		isLaptop[m.Path] = m.kind == Development || regex.Cached(onLaptop).MatchString(m.Text)
@@ -139,7 +140,8 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 			files = append(files, m.File)
 		}
 	}
-	local, clusters := regex.Cached(localAddress), readInventory(files, nil).Clusters
+	local := regex.Cached(localAddress)
+	clusters := readInventory(files, nil).Clusters
 	markServers(members, composeFiles, clusters)
 	for _, c := range clusters {
 		advertised, _ := configfile.Find(c.Settings, "advertised.listeners", "advertised.host.name")
@@ -171,14 +173,16 @@ func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bo
 		if isLaptop[m.Path] && m.canBeLaptop() && !m.isOverriddenInProduction(composeFiles) {
 			texts[folder] += m.Text + " .env"
 		} else if isLaptop[m.Path] || m.IsNamed || !m.isShared() || strings.Contains(strings.ToLower(m.Text), "listeners") {
-			isUsedElsewhere[m.Path], isUsedElsewhere[path.Join(folder, ".env")] = true, true
+			isUsedElsewhere[m.Path] = true
+			isUsedElsewhere[path.Join(folder, ".env")] = true
 			for _, extended := range namesIn(m.Text, `\bfile: *["']?([\w./-]+)`) {
 				isUsedElsewhere[path.Join(folder, extended)] = true
 			}
 		}
 	}
 	for _, m := range members {
-		name, isUsed := path.Base(m.Path), false
+		name := path.Base(m.Path)
+		isUsed := false
 		for folder := m.Path; isHelper(name) && folder != path.Dir(folder) && !isUsed; {
 			folder = path.Dir(folder)
 			isUsed = strings.Contains(texts[folder], name) && (name != ".env" || folder == path.Dir(m.Path))
@@ -209,7 +213,8 @@ func (m *member) isOverriddenInProduction(composeFiles []*member) bool {
 // markSecondaryCompose marks the Compose files of production if it also has a cluster in another format, because
 // Compose then imitates that cluster. A script may then be for either.
 func markSecondaryCompose(members []*member, clusters []*inventory.Cluster) {
-	isLaptop, hasOther := map[string]bool{}, false
+	isLaptop := map[string]bool{}
+	hasOther := false
 	for _, c := range clusters {
 		hasOther = hasOther || c.Format != inventory.Compose
 		for _, file := range c.Files {

@@ -147,7 +147,9 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 	case l.isShared():
 		return others[i]
 	}
-	l.kind, l.hasStage, l.doubt = others[i].kind, true, others[i].doubt
+	l.kind = others[i].kind
+	l.hasStage = true
+	l.doubt = others[i].doubt
 	l.add(strings.Split(others[i].name, "-")...)
 	return l
 }
@@ -155,7 +157,8 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 // assignModules finds the Terraform module of each tfvars file: the one in its folder, or else the one that
 // declares most of its variables, or of those the nearest.
 func assignModules(members []*member) {
-	declared, isAboutKafka := map[string]map[string]bool{}, map[string]bool{}
+	declared := map[string]map[string]bool{}
+	isAboutKafka := map[string]bool{}
 	for _, m := range members {
 		folder := path.Dir(m.Path)
 		if path.Ext(m.Path) == ".tf" {
@@ -204,7 +207,8 @@ func bestModule(file string, variables, folders []string, declared map[string]ma
 		}
 		score := []int{count, clue.Nearness(folder, file), -len(folder)}
 		if 2*count > len(variables) && slices.Compare(score, bestScore) > 0 {
-			best, bestScore = folder, score
+			best = folder
+			bestScore = score
 		}
 	}
 	return best
@@ -224,7 +228,8 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 		if hasEnvironmentsFolder && !slices.ContainsFunc(all, (*member).needsOwnEnvironment) {
 			continue
 		}
-		names, count := make([][]string, len(all)), map[string]int{}
+		names := make([][]string, len(all))
+		count := map[string]int{}
 		for i, m := range all {
 			names[i] = m.definedNames()
 			for _, name := range names[i] {
@@ -263,7 +268,8 @@ func (m *member) definedNames() []string {
 
 // qualifyByDifference adds to each label the words that its variant does not share with all others.
 func qualifyByDifference(variants []*member) {
-	words, count := make([][]string, len(variants)), map[string]int{}
+	words := make([][]string, len(variants))
+	count := map[string]int{}
 	for i, m := range variants {
 		names := []string{strings.TrimSuffix(m.entry(), path.Ext(m.entry()))}
 		if m.Rendering != nil {
@@ -288,7 +294,8 @@ func qualifyByDifference(variants []*member) {
 
 // isDefaultVariant reports whether the member is a chart with its own values, or a kustomization without an overlay.
 func (m *member) isDefaultVariant() bool {
-	folder, name := path.Dir(m.entry()), path.Base(m.entry())
+	folder := path.Dir(m.entry())
+	name := path.Base(m.entry())
 	return (folder == m.base() || m.entry() == m.base()) &&
 		slices.Contains([]string{"values", "Chart", "kustomization"}, strings.TrimSuffix(name, path.Ext(name)))
 }

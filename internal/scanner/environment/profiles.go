@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // profilesOf returns the profiles in a list such as "dev, test". It returns none for other expressions.
@@ -42,7 +42,8 @@ func findProfiles(applications []inventory.Application) (labels []label) {
 					continue
 				}
 				if l := labelProfile(name, p.File); isWanted(&l, p.Name) {
-					labels, isKnown[name] = append(labels, l), true
+					labels = append(labels, l)
+					isKnown[name] = true
 				}
 			}
 		}
@@ -64,7 +65,8 @@ func mayChangeFinding(setting string) bool {
 // application activates itself, except those that are named after another stage.
 func applyProfiles(environment *label, a *inventory.Application) {
 	var active []string
-	isForeign, isUsual := map[string]bool{}, true
+	isForeign := map[string]bool{}
+	isUsual := true
 	for _, p := range a.Properties {
 		if _, isKnown := isForeign[p.Profile]; isKnown {
 			continue
@@ -74,7 +76,8 @@ func applyProfiles(environment *label, a *inventory.Application) {
 		for _, name := range names {
 			l := labelProfile(name, p.File)
 			if environment.includes(&l) {
-				active, isUsual = append(active, name), isUsual && isStage(name) && l.kind == Production
+				active = append(active, name)
+				isUsual = isUsual && isStage(name) && l.kind == Production
 			}
 			isForeign[p.Profile] = isForeign[p.Profile] && labelName(name, p.File, false).kind != Production
 		}

@@ -108,7 +108,8 @@ func (g *group) withoutReplaced(found *inventory.Inventory) *inventory.Inventory
 	topics := keepNarrowest(g, v.Topics, func(t inventory.Topic) (string, string) {
 		return t.ClusterName + "/" + t.Namespace + "/" + t.Name, t.File
 	})
-	v.Notes, v.Topics = append(v.Notes, noteReplacedTopics(v.Topics, topics)...), topics
+	v.Notes = append(v.Notes, noteReplacedTopics(v.Topics, topics)...)
+	v.Topics = topics
 	v.Applications = keepNarrowest(g, v.Applications, func(a inventory.Application) (string, string) {
 		return slotOf(a.File) + " " + identityOf(&a), a.File
 	})
@@ -149,14 +150,18 @@ func identityOf(a *inventory.Application) string {
 
 // noteReplacedTopics returns a note for each file that has lost a topic only because another file uses its name.
 func noteReplacedTopics(before, after []inventory.Topic) (notes []inventory.Note) {
-	isKept, replacements, isNoted := map[configfile.Location]bool{}, map[string]string{}, map[string]bool{}
+	isKept := map[configfile.Location]bool{}
+	replacements := map[string]string{}
+	isNoted := map[string]bool{}
 	for i := range after {
-		isKept[after[i].Location], replacements[after[i].Name] = true, after[i].File
+		isKept[after[i].Location] = true
+		replacements[after[i].Name] = after[i].File
 	}
 	for i := range before {
 		if t := &before[i]; !isKept[t.Location] && !isNoted[t.File] {
 			text := fmt.Sprintf("topic %s is not audited as defined here, because %s defines it again", t.Name, replacements[t.Name])
-			notes, isNoted[t.File] = append(notes, inventory.Note{Location: t.Location, Text: text}), true
+			notes = append(notes, inventory.Note{Location: t.Location, Text: text})
+			isNoted[t.File] = true
 		}
 	}
 	return notes
@@ -205,10 +210,12 @@ func Reread(ctx context.Context, environments []*Environment, files []inventory.
 				}
 				own[k].Module = old.Module
 			}
-			groups, inputs = append(groups, e.group), append(inputs, own)
+			groups = append(groups, e.group)
+			inputs = append(inputs, own)
 		}
 	}
-	byGroup, changed := make([][]*Environment, len(groups)), make([]*Environment, len(environments))
+	byGroup := make([][]*Environment, len(groups))
+	changed := make([]*Environment, len(environments))
 	read := func(i int) {
 		byGroup[i] = groups[i].environments(inputs[i], readInventory(inputs[i], groups[i].dependencies))
 	}
@@ -222,7 +229,8 @@ func Reread(ctx context.Context, environments []*Environment, files []inventory.
 			return nil, fmt.Errorf("the cluster of the environment %s is no longer defined", e.Name)
 		}
 		changed[i] = all[k]
-		changed[i].Name, changed[i].Kind = e.Name, e.Kind
+		changed[i].Name = e.Name
+		changed[i].Kind = e.Kind
 	}
 	return changed, nil
 }

@@ -20,7 +20,8 @@ type definition struct {
 // findSpareClusters returns new labels, by path, for the defaults of images and for the Kafka charts that nothing
 // references. It leaves at least one cluster in production.
 func (d *discovery) findSpareClusters(all []*Environment) map[string]label {
-	definitions, labels := findDefinitions(all), map[string]label{}
+	definitions := findDefinitions(all)
+	labels := map[string]label{}
 	hasDeployment := slices.ContainsFunc(definitions, func(c definition) bool { return path.Ext(c.clusterFile) != ".properties" && !c.IsInImage })
 	hasRelease := slices.ContainsFunc(definitions, d.isInstalledChart)
 	for _, c := range definitions {
@@ -82,7 +83,8 @@ func (d *discovery) isUnreferencedChart(m *member) bool {
 	if !m.isLocalChart() || !m.isDefaultVariant() || !d.isKafkaFolder(m.base()) {
 		return false
 	}
-	chart, mention := path.Join(m.base(), "Chart.yaml"), path.Join(path.Base(path.Dir(m.base())), path.Base(m.base()))
+	chart := path.Join(m.base(), "Chart.yaml")
+	mention := path.Join(path.Base(path.Dir(m.base())), path.Base(m.base()))
 	return !slices.ContainsFunc(d.members, func(other *member) bool {
 		if other.Rendering != nil {
 			return other != m && slices.Contains(other.Rendering.Inputs, chart)

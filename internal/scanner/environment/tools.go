@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // labelTools takes the programs that nothing builds, and the examples that come with Kafka, out of production.
@@ -80,7 +80,9 @@ func (e *Environment) WithProgram() *Environment {
 	if e.Kind != Production || e.source == "" {
 		return nil
 	}
-	with, found, p := *e, *e.Inventory, &inventory.Program{Root: path.Dir(e.source)}
+	with := *e
+	found := *e.Inventory
+	p := &inventory.Program{Root: path.Dir(e.source)}
 	p.File = e.source
 	found.Programs, with.Inventory = append(slices.Clip(found.Programs), p), &found
 	return &with

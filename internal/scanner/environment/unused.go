@@ -11,7 +11,8 @@ const unusedName = "unused"
 
 // labelUnusedFiles takes the files that nothing deploys out of production.
 func labelUnusedFiles(members []*member) {
-	isInput, byPath := map[string]bool{}, map[string]*member{}
+	isInput := map[string]bool{}
+	byPath := map[string]*member{}
 	for _, m := range members {
 		byPath[m.Path] = m
 		if m.Rendering != nil {
@@ -61,7 +62,8 @@ func workloadKinds(text string) []string {
 // omits such a folder unless production calls one of its modules from outside, because Terragrunt or other
 // repositories may be the callers. Names are compared instead of paths, so that a remote source counts too.
 func findModuleCalls(members []*member) map[string]bool {
-	isSource, isLibraryUsed := map[string]bool{}, map[string]bool{}
+	isSource := map[string]bool{}
+	isLibraryUsed := map[string]bool{}
 	var modules []string
 	for _, m := range members {
 		if path.Ext(m.Path) != ".tf" {

@@ -10,7 +10,8 @@ import (
 
 // findWorkspaces returns a member for each workspace of the Terraform modules that are shared or for production.
 func findWorkspaces(members []*member) (found []*member) {
-	files, byPath := make([]inventory.File, len(members)), map[string]*member{}
+	files := make([]inventory.File, len(members))
+	byPath := map[string]*member{}
 	for i, m := range members {
 		files[i], byPath[m.Path] = m.File, m
 	}
@@ -32,7 +33,8 @@ func findWorkspaces(members []*member) (found []*member) {
 		isTaken[f.Module+l.key()] = true
 		if !module.isShared() {
 			own := l.words
-			l.words, l.name = module.words, module.name
+			l.words = module.words
+			l.name = module.name
 			l.add(own...)
 		}
 		found = append(found, &member{File: f, label: l, isAboutKafka: true})
@@ -46,12 +48,16 @@ func labelWorkspace(w *inventory.Workspace, hasProduction bool) label {
 	l := label{path: w.Source, isVariant: true}
 	switch e := (element{path: w.Source, name: w.Name, words: stage.Words(w.Name), isListed: true}); {
 	case w.Name == defaultName && hasProduction:
-		l.kind, l.words = Staging, []string{"workspace " + w.Name}
+		l.kind = Staging
+		l.words = []string{"workspace " + w.Name}
 	case w.Name == inventory.OtherWorkspaces:
-		l.kind, l.words, l.doubt = Staging, []string{"workspace " + w.Name}, w.Source+" names no other value of "+w.Selector
+		l.kind = Staging
+		l.words = []string{"workspace " + w.Name}
+		l.doubt = w.Source + " names no other value of " + w.Selector
 	default:
 		l.apply(&e, (&labeller{}).findStage(&e, variantFile))
 	}
-	l.name, l.kind = w.Name, min(l.kind, Staging)
+	l.name = w.Name
+	l.kind = min(l.kind, Staging)
 	return l
 }

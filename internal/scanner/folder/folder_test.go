@@ -59,7 +59,8 @@ func TestNothingIsReadInTheRootOfTheFileSystem(t *testing.T) {
 
 func TestNothingIsReadInOrAboveTheHomeFolder(t *testing.T) {
 	base := t.TempDir()
-	home, link := filepath.Join(base, "home"), filepath.Join(t.TempDir(), "link")
+	home := filepath.Join(base, "home")
+	link := filepath.Join(t.TempDir(), "link")
 	if err := errors.Join(os.MkdirAll(filepath.Join(home, "project"), 0o700), os.Symlink(home, link)); err != nil {
 		t.Fatal(err)
 	}

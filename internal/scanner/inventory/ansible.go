@@ -56,7 +56,8 @@ func (r *reader) applyAnsibleBases() {
 		isUsed := false
 		for _, c := range r.Clusters {
 			if r.shareAnsibleProject(c, base) {
-				c.Settings, isUsed = configfile.Override(base.Settings, c.Settings), true
+				c.Settings = configfile.Override(base.Settings, c.Settings)
+				isUsed = true
 				r.completeAnsibleCluster(c, base)
 			}
 		}
@@ -98,7 +99,8 @@ func (r *reader) completeAnsibleCluster(c, from *Cluster) {
 	if c.hosts == nil {
 		c.hosts = from.hosts
 	}
-	c.Files, r.imported[from.File] = append(c.Files, from.File), true
+	c.Files = append(c.Files, from.File)
+	r.imported[from.File] = true
 }
 
 // variableScopes returns the maps of variables in a variables file, an inventory or a playbook.

@@ -76,7 +76,8 @@ func (r *reader) importContainerTasks(list *yamltree.Node) (found bool) {
 	if len(brokers) == 0 {
 		return found
 	}
-	c.Name, c.Location = brokers[0].File, brokers[0].Location
+	c.Name = brokers[0].File
+	c.Location = brokers[0].Location
 	c.describeSettings(brokers)
 	r.brokerTasks = append(r.brokerTasks, brokerTasks{c, isPerHost})
 	return true
@@ -100,7 +101,8 @@ func (r *reader) applyBrokerTasks() {
 		for _, c := range clusters {
 			r.completeAnsibleCluster(c, own)
 			c.completeWithTemplate(own, own.hasContainer)
-			c.hasContainer, c.Conflicts = own.hasContainer, own.Conflicts
+			c.hasContainer = own.hasContainer
+			c.Conflicts = own.Conflicts
 		}
 		if len(clusters) == 0 {
 			r.addCluster(own)

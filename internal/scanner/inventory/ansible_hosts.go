@@ -91,7 +91,8 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 	if extension := path.Ext(f.Path); extension == ".toml" || IsScript(f.Path) {
 		return nil, nil
 	}
-	at, section := configfile.Location{File: f.Path}, []string{"", "", "none"}
+	at := configfile.Location{File: f.Path}
+	section := []string{"", "", "none"}
 	for line := range strings.Lines(f.Text) {
 		at.Line++
 		line = strings.TrimSpace(line)
@@ -124,7 +125,8 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 			return
 		}
 		for _, e := range n.Entries {
-			list, children := e.Value.Get("hosts"), e.Value.Get("children")
+			list := e.Value.Get("hosts")
+			children := e.Value.Get("children")
 			if list == nil && children == nil {
 				continue
 			}
@@ -174,11 +176,13 @@ func withChildren(groups []hostGroup) []hostGroup {
 	}
 	for i := range groups {
 		var hosts []string
-		names, isSeen := []string{groups[i].name}, map[string]bool{}
+		names := []string{groups[i].name}
+		isSeen := map[string]bool{}
 		for k := 0; k < len(names) && len(hosts)+len(names) <= maxHosts; k++ {
 			g := own[names[k]]
 			if !isSeen[names[k]] {
-				isSeen[names[k]], hosts = true, append(hosts, g.hosts[:min(len(g.hosts), maxHosts)]...)
+				isSeen[names[k]] = true
+				hosts = append(hosts, g.hosts[:min(len(g.hosts), maxHosts)]...)
 				names = append(names, g.children[:min(len(g.children), maxHosts)]...)
 			}
 		}
@@ -209,8 +213,10 @@ func findGroup(groups []hostGroup, pattern string) (found hostGroup) {
 // describeHosts counts the brokers, and the controllers or ZooKeeper servers, of an inventory. Controllers on the hosts
 // of brokers fail together with them, as in combined mode.
 func (c *Cluster) describeHosts(groups []hostGroup) {
-	brokers, zooKeepers := findGroup(groups, brokerGroupPattern), firstPresent(findGroup(groups, zooKeeperGroupPattern).count())
-	c.Brokers, c.hosts = firstPresent(brokers.count()), brokers.hosts
+	brokers := findGroup(groups, brokerGroupPattern)
+	zooKeepers := firstPresent(findGroup(groups, zooKeeperGroupPattern).count())
+	c.Brokers = firstPresent(brokers.count())
+	c.hosts = brokers.hosts
 	c.Controllers, c.ZooKeeper = firstPresent(zooKeepers, c.Controllers), zooKeepers
 	if controllers := findGroup(groups, controllerGroupPattern); controllers.count().Value != "" {
 		c.setControllers(controllers.count(), slices.Contains(brokers.hosts, controllers.hosts[0]))

@@ -40,7 +40,8 @@ func generatesSettings(template string) bool {
 // withoutJinjaBlocks removes the statements of a template, and makes the value of each setting
 // inside a condition or loop unresolved. It keeps the line numbers.
 func (r *reader) withoutJinjaBlocks(text string) string {
-	lines, depth := strings.Split(text, "\n"), 0
+	lines := strings.Split(text, "\n")
+	depth := 0
 	for i, line := range lines {
 		name, _, isSetting := strings.Cut(line, "=")
 		switch {

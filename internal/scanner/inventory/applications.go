@@ -79,7 +79,8 @@ func (r *reader) mergeDeployments() {
 		a := &r.Applications[i]
 		name, found := configfile.Find(a.Properties, "spring.application.name", "quarkus.application.name")
 		if found && !strings.ContainsAny(name.Value, "$@") && a.Line == 0 {
-			a.Alias, a.Name = a.Name, name.Value
+			a.Alias = a.Name
+			a.Name = name.Value
 		}
 	}
 	for _, a := range r.Applications {
@@ -98,7 +99,9 @@ func (r *reader) mergeDeployments() {
 			i = a.findSourceOfChannels(merged[:fileCount])
 		}
 		if i >= 0 { // Each deployment of an application is a client of its own.
-			a.Properties, a.Libraries, isDeployed[i] = configfile.Override(merged[i].Properties, a.Properties), merged[i].Libraries, true
+			a.Properties = configfile.Override(merged[i].Properties, a.Properties)
+			a.Libraries = merged[i].Libraries
+			isDeployed[i] = true
 		} else {
 			a.Libraries = r.librariesOfContainer(&a)
 		}
@@ -116,7 +119,8 @@ func (r *reader) mergeDeployments() {
 // override, or -1. Among several applications, its name must be a part of the container's, because a shared module
 // may define channels too.
 func (a *Application) findSourceOfChannels(sources []Application) int {
-	found, frameworks := -1, 0
+	found := -1
+	frameworks := 0
 	for i := range sources {
 		if _, ok := configfile.ProfileOfFile(sources[i].File); ok {
 			frameworks++

@@ -68,7 +68,8 @@ func brokerSettings(all []Property) []Property {
 	for _, p := range all {
 		list := &plain
 		if name, ok := strings.CutPrefix(p.Name, "KAFKA_"); ok {
-			p.Name, list = configfile.DottedName(strings.TrimPrefix(name, "CFG_")), &variables
+			p.Name = configfile.DottedName(strings.TrimPrefix(name, "CFG_"))
+			list = &variables
 		}
 		if kafkaconfig.BrokerScope.DefinesSetting(p.Name) || kafkaconfig.IsRemovedInKafka4(p.Name) {
 			*list = configfile.Override(*list, []Property{p})
@@ -150,7 +151,8 @@ func (c *Cluster) describeSettings(brokers []node) {
 
 // setControllers records the number of controllers, and whether they are also brokers.
 func (c *Cluster) setControllers(count Property, isCombined bool) {
-	c.Controllers, c.Voters = count, Property{}
+	c.Controllers = count
+	c.Voters = Property{}
 	if isCombined {
 		c.Controllers, c.Voters = countAt(0, count.Location), count
 	}

@@ -133,7 +133,8 @@ func IsSourceFile(name string) bool { return LanguageOf(name) != "" }
 
 // addCode adds a source file to the program of its project.
 func (r *reader) addCode(f File) {
-	r.imported[f.Path], r.Notes = true, append(r.Notes, f.Code.Notes...)
+	r.imported[f.Path] = true
+	r.Notes = append(r.Notes, f.Code.Notes...)
 	if len(f.Code.Clients)+len(f.Code.Topics)+len(f.Code.EarlyChannels) == 0 {
 		return
 	}
@@ -145,10 +146,12 @@ func (r *reader) addCode(f File) {
 	i := slices.IndexFunc(r.Programs, func(p *Program) bool { return p.Root == root })
 	if i < 0 {
 		a := Application{Name: strings.Trim(path.Base(root), "./"), Location: configfile.Location{File: f.Path}, Libraries: libraries}
-		i, r.Programs = len(r.Programs), append(r.Programs, &Program{Application: a, Root: root})
+		i = len(r.Programs)
+		r.Programs = append(r.Programs, &Program{Application: a, Root: root})
 	}
 	p := r.Programs[i]
-	p.Clients, p.Code.Topics = append(p.Clients, f.Code.Clients...), append(p.Code.Topics, f.Code.Topics...)
+	p.Clients = append(p.Clients, f.Code.Clients...)
+	p.Code.Topics = append(p.Code.Topics, f.Code.Topics...)
 	p.Hosts = append(p.Hosts, f.Code.Hosts...)
 	p.EarlyChannels = append(p.EarlyChannels, f.Code.EarlyChannels...)
 	for k := range f.Code.Clients {

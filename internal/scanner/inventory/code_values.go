@@ -34,7 +34,8 @@ type resolverSource struct {
 
 // Resolvers returns the resolver of each program in a profile.
 func (v *Inventory) Resolvers(profile string) map[*Program]*Resolver {
-	all, unassigned := map[*Program]*Resolver{}, map[string][]Property{}
+	all := map[*Program]*Resolver{}
+	unassigned := map[string][]Property{}
 	for _, p := range v.Programs {
 		all[p] = &Resolver{program: p, unassigned: unassigned}
 	}
@@ -56,7 +57,8 @@ func (v *Inventory) Resolvers(profile string) map[*Program]*Resolver {
 func (r *Resolver) add(a *Application, properties []Property) {
 	r.sources = append(r.sources, resolverSource{a, properties})
 	for _, p := range properties {
-		r.properties, r.names = append(r.properties, p), append(r.names, simplifyName(p.Name))
+		r.properties = append(r.properties, p)
+		r.names = append(r.names, simplifyName(p.Name))
 	}
 	r.hasContainer = r.hasContainer || a.Line > 0 && a.Owners.IsCertain && a.Image != ""
 }
@@ -125,7 +127,8 @@ func (r *Resolver) SelectCase(s *CodeSetting) *CodeSetting {
 	isDeployed := variable.Location != s.Variable.Location
 	k := slices.IndexFunc(s.Cases, func(c CodeCase) bool { return c.Literal == "prod" || c.Literal == "production" })
 	if k >= 0 && !isDeployed {
-		i, ok = k, true
+		i = k
+		ok = true
 	}
 	if !ok {
 		return s
@@ -232,7 +235,8 @@ func (p *Program) CreatedTopics(r *Resolver) (topics []Topic, notes []Note) {
 		names := r.TopicNames(created.Names)
 		isListed := slices.ContainsFunc(topics, func(other Topic) bool { return other.Location == t.Location })
 		if len(names) == 0 && !isListed && len(t.Settings)+len(t.ReplicationFactor.Value) > 0 {
-			names, t.IsUnnamed = []Property{{Value: "created in " + path.Base(created.Location.String())}}, true
+			names = []Property{{Value: "created in " + path.Base(created.Location.String())}}
+			t.IsUnnamed = true
 		}
 		for _, name := range names {
 			t.Name = name.Value

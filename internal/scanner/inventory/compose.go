@@ -45,7 +45,8 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	}
 	for _, set := range clusters {
 		c := brokers[set.nodes[0].Location]
-		c.Format, c.Location = Compose, set.nodes[0].Location
+		c.Format = Compose
+		c.Location = set.nodes[0].Location
 		if len(clusters) == 1 {
 			c.Name = f.Path
 		}
@@ -121,7 +122,8 @@ const maxExtendsDepth = 5
 func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Node {
 	layers := []*yamltree.Node{service}
 	for extends := service.Get("extends"); extends != nil && len(layers) < maxExtendsDepth; extends = layers[0].Get("extends") {
-		name, file := cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText()), extends.Get("file").TrimmedText()
+		name := cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText())
+		file := extends.Get("file").TrimmedText()
 		if file != "" {
 			services = r.documentAt(path.Join(path.Dir(extends.File), file)).Get("services")
 		}
@@ -132,7 +134,8 @@ func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Nod
 			}
 			break
 		}
-		layers, r.baseServices[configfile.LocationOf(base)] = append([]*yamltree.Node{base}, layers...), base.File != service.File
+		layers = append([]*yamltree.Node{base}, layers...)
+		r.baseServices[configfile.LocationOf(base)] = base.File != service.File
 	}
 	return layers
 }
@@ -173,8 +176,11 @@ func (r *reader) addComposeCluster(c *Cluster, nodes []node) {
 	})
 	if i >= 0 {
 		file := c.File
-		c, nodes = r.Clusters[i], slices.Concat(r.composeNodes[r.Clusters[i]], nodes)
-		c.Files, c.BrokerRacks, r.imported[file] = append(c.Files, file), nil, true
+		c = r.Clusters[i]
+		nodes = slices.Concat(r.composeNodes[r.Clusters[i]], nodes)
+		c.Files = append(c.Files, file)
+		c.BrokerRacks = nil
+		r.imported[file] = true
 	}
 	c.describeNodes(nodes)
 	if c.Brokers.Value == "" {
@@ -237,7 +243,8 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 	for _, volume := range volumes.Values() {
 		source, rest, _ := strings.Cut(volume.TrimmedText(), ":")
 		target, _, _ := strings.Cut(rest, ":")
-		source, target = cmp.Or(source, volume.Get("source").TrimmedText()), cmp.Or(target, volume.Get("target").TrimmedText())
+		source = cmp.Or(source, volume.Get("source").TrimmedText())
+		target = cmp.Or(target, volume.Get("target").TrimmedText())
 		isFile := strings.Contains(source+target, "server.properties")
 		if !isFile && (!isConfigPath(target) || !isBrokerImage(s.image.Value)) {
 			continue
@@ -249,7 +256,8 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 		if !ok && isFile {
 			r.note(configfile.LocationOf(volume), true, "the broker mounts %s, which is not among the files", source)
 		}
-		s.files, s.mayHaveOwnConfig = append(s.files, all...), true
+		s.files = append(s.files, all...)
+		s.mayHaveOwnConfig = true
 	}
 }
 

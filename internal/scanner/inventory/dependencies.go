@@ -18,7 +18,9 @@ func (r *reader) importDependencies(cache *dependency.Cache) {
 	r.projectNames = map[string]string{}
 	for i, f := range r.files {
 		if dependency.IsFile(f.Path) {
-			names, texts[path.Clean(f.Path)], r.files[i].Text = append(names, f.Path), f.Text, ""
+			names = append(names, f.Path)
+			texts[path.Clean(f.Path)] = f.Text
+			r.files[i].Text = ""
 			r.projectNames[path.Dir(f.Path)] = cmp.Or(r.projectNames[path.Dir(f.Path)], declaredName(f))
 		}
 	}
@@ -27,7 +29,8 @@ func (r *reader) importDependencies(cache *dependency.Cache) {
 	for _, name := range names {
 		clients, root := r.dependencies.ClientsOf(path.Dir(name))
 		if len(clients) > 0 && !slices.Contains(r.projectRoots, root) {
-			r.Libraries, r.projectRoots = append(r.Libraries, clients...), append(r.projectRoots, root)
+			r.Libraries = append(r.Libraries, clients...)
+			r.projectRoots = append(r.projectRoots, root)
 		}
 	}
 }

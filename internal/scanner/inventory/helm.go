@@ -24,7 +24,8 @@ func (r *reader) importRemoteChart(remote *RemoteChart) {
 	name := cmp.Or(remote.ReleaseName, remote.Name)
 	v := newChartValues(remote)
 	if remote.Name == confluentUmbrella {
-		v.values, v.prefix = r.splitUmbrella(v.values, "cp-kafka"), v.prefix+"cp-kafka."
+		v.values = r.splitUmbrella(v.values, "cp-kafka")
+		v.prefix += "cp-kafka."
 	}
 	switch {
 	case v.knownChart != nil:
@@ -36,7 +37,8 @@ func (r *reader) importRemoteChart(remote *RemoteChart) {
 	case remote.Name == "" && r.importLooseValues(remote.File, remote.Values, !remote.IsIncomplete):
 	case IsNamedAfterBrokers(remote.Name) && !strings.Contains(remote.Name, "strimzi"):
 		r.noteUnknownChart(remote, remote.Location)
-		v.knownChart, v.hasDefaults = unknownChart(settingKeysOf(v.values)), false
+		v.knownChart = unknownChart(settingKeysOf(v.values))
+		v.hasDefaults = false
 		if v.get(roleNodes).Value != "" {
 			r.importChartValues(v)
 		}
@@ -148,7 +150,9 @@ func (r *reader) importLooseValues(file string, n *yamltree.Node, isComplete boo
 	if v == nil {
 		return false
 	}
-	r.imported[file], v.name, v.hasDefaults = true, file, v.hasDefaults && isComplete
+	r.imported[file] = true
+	v.name = file
+	v.hasDefaults = v.hasDefaults && isComplete
 	if !isFalse(configfile.ValueAt(n, "enabled")) {
 		r.importChartValues(v)
 	}
@@ -162,7 +166,10 @@ func (r *reader) importSubchart(name string, n *yamltree.Node, isComplete bool) 
 		if v == nil {
 			continue
 		}
-		v.values, v.name, v.prefix, v.hasDefaults = r.splitUmbrella(n, key), name, key+".", v.hasDefaults && isComplete
+		v.values = r.splitUmbrella(n, key)
+		v.name = name
+		v.prefix = key + "."
+		v.hasDefaults = v.hasDefaults && isComplete
 		if !isFalse(configfile.ValueAt(v.values, "enabled")) {
 			r.importChartValues(v)
 		}
@@ -266,7 +273,8 @@ func (v *chartValues) chooseVersion(allowed dependency.Range) {
 		}
 		rank := v.rankVersion()
 		if v.isPinned || slices.Compare(rank, best) >= 0 {
-			chosen, best = v.version, rank
+			chosen = v.version
+			best = rank
 		}
 		if keys := slices.Delete(slices.Clone(rank), 1, 2); slices.Compare(keys, bestByKeys) > 0 {
 			bestByKeys = keys
@@ -378,7 +386,8 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 	}
 	if text := remote.Values; text.TrimmedText() != "" {
 		documents, err := configfile.ReadYAML(text.Text, configfile.Location{File: text.File, Line: text.Line + 1})
-		remote.Values, remote.IsIncomplete = cmp.Or(documents...), remote.IsIncomplete || err != nil
+		remote.Values = cmp.Or(documents...)
+		remote.IsIncomplete = remote.IsIncomplete || err != nil
 	}
 	if remote.IsIncomplete && IsNamedAfterBrokers(remote.Name) {
 		r.Notes = AppendNote(r.Notes, Note{
@@ -394,7 +403,8 @@ func (r *reader) valuesConfigMapsOf(release *yamltree.Node) (found []*yamltree.N
 		name := reference.Get("name").TrimmedText()
 		for _, n := range r.resourceIndex[resourceKey{kind: "ConfigMap"}] {
 			if name != "" && strings.HasPrefix(nameOf(n), name) { // Kustomize may have appended a hash.
-				found, r.imported[n.File] = append(found, n), true
+				found = append(found, n)
+				r.imported[n.File] = true
 			}
 		}
 	}

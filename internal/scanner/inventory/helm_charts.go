@@ -71,7 +71,9 @@ type kafkaOfChart struct {
 // github.com/bitnami/charts up to commit 5165628ae0, which has chart version 32.4.4. Of the defaults of the
 // settings, it has those that decide replication.
 func bitnamiChart() *knownChart {
-	v22, v24, v32 := chartVersion{22}, chartVersion{24}, chartVersion{32}
+	v22 := chartVersion{22}
+	v24 := chartVersion{24}
+	v32 := chartVersion{32}
 	one := func(path, setting string, since chartVersion, fallback string) chartKey {
 		return chartKey{path: path, role: roleSetting, setting: setting, since: since, until: v24, fallback: fallback, isGenerated: true}
 	}
@@ -129,7 +131,8 @@ func bitnamiChart() *knownChart {
 // bitnamiLayoutKeys returns the keys that are not broker settings. Version 22 made KRaft the default, 24
 // split the pods into controllers and brokers, and 32 removed ZooKeeper.
 func bitnamiLayoutKeys(v22, v24, v32 chartVersion) []chartKey {
-	kraft, provisioning := chartVersion{21, 3}, chartVersion{12, 6}
+	kraft := chartVersion{21, 3}
+	provisioning := chartVersion{12, 6}
 	return []chartKey{
 		{path: "replicaCount", role: roleNodes, until: v24, fallback: "1"},
 		{path: "broker.replicaCount", role: roleNodes, since: v24, fallback: "0"},

@@ -44,7 +44,8 @@ func (v *chartValues) locate(path string) configfile.Location {
 	if v.values == nil {
 		return v.pin
 	}
-	n, at := v.values, configfile.LocationOf(v.values)
+	n := v.values
+	at := configfile.LocationOf(v.values)
 	for key := range strings.SplitSeq(v.spell(path), ".") {
 		if i := slices.Index(n.Keys(), key); i >= 0 {
 			at = configfile.Location{File: n.Entries[i].File, Line: n.Entries[i].Line}
@@ -125,7 +126,8 @@ func (r *reader) importChartValues(v *chartValues) {
 	c.addIneffective(v.findIneffective(c)...)
 	c.DiskSize = sumOfSizes(v.written(roleDiskSize))
 	if persistence := v.written(roleIsPersistent); isFalse(persistence) {
-		c.EphemeralStorage, c.DiskSize = persistence, Property{}
+		c.EphemeralStorage = persistence
+		c.DiskSize = Property{}
 	}
 	c.RackAwareness = v.written(roleRacks)
 	if c.RackAwareness.Value == "" || isFalse(c.RackAwareness) {
@@ -163,7 +165,9 @@ func (v *chartValues) describeKeys(c *Cluster) {
 
 // describeNodes counts the brokers and controllers, and decides which pods are the brokers.
 func (v *chartValues) describeNodes(c *Cluster) {
-	nodes, controllers, kraft := v.get(roleNodes), v.get(roleControllers), v.get(roleKRaft)
+	nodes := v.get(roleNodes)
+	controllers := v.get(roleControllers)
+	kraft := v.get(roleKRaft)
 	if !v.isPinned && controllers.Value == "" && len(v.keysWith(roleKRaft)) > 0 && v.keysWith(roleKRaft)[0].path != "" {
 		kraft = v.written(roleKRaft) // The keys do not show on which side of a change of the default the version is.
 	}
@@ -201,7 +205,8 @@ func (v *chartValues) describeNodes(c *Cluster) {
 
 // findZooKeeper returns the value that makes the brokers use ZooKeeper, if there is one.
 func (v *chartValues) findZooKeeper(kraft Property) Property {
-	bundled, external := v.written(roleHasZooKeeper), v.at("externalZookeeper.servers")
+	bundled := v.written(roleHasZooKeeper)
+	external := v.at("externalZookeeper.servers")
 	switch {
 	case isTrue(v.written(roleKRaft)):
 	case isFalse(kraft):
@@ -305,7 +310,8 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 	for _, p := range defaults {
 		if _, isSet := configfile.Find(c.Settings, p.Name); !isSet {
 			p.Location = v.locate(v.keyFor(p.Name).path)
-			c.Settings, c.ChartDefaults = append(c.Settings, p), append(c.ChartDefaults, p.Name)
+			c.Settings = append(c.Settings, p)
+			c.ChartDefaults = append(c.ChartDefaults, p.Name)
 		}
 	}
 }
@@ -318,7 +324,8 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 	if v.title == "" {
 		return nil
 	}
-	keys, seen := v.keys, map[string]bool{}
+	keys := v.keys
+	seen := map[string]bool{}
 	if v.isNamed || v.hasDefaults {
 		keys = slices.Concat(keys, bitnamiChart().keys, confluentChart().keys, incubatorChart().keys, settingKeysOf(v.values))
 	}

@@ -130,9 +130,11 @@ func (i brokerImage) explainIgnored(variable Property) (s IneffectiveSetting, ok
 	isKafkaVariable := strings.HasPrefix(variable.Name, kafkaPrefix) && variable.Name != "KAFKA_LOG_DIR" // That folder is for log4j.
 	s, ok = explainMisnamed(name)
 	if !ok && !isRead && kafkaconfig.BrokerScope.DefinesSetting(name) {
-		s, ok = IneffectiveSetting{KafkaName: name, Replacement: name, Reason: "the image " + i.names + " does not read this variable"}, true
+		s = IneffectiveSetting{KafkaName: name, Replacement: name, Reason: "the image " + i.names + " does not read this variable"}
+		ok = true
 	}
-	s.Property, s.Replacement = variable, i.variableFor(s.Replacement)
+	s.Property = variable
+	s.Replacement = i.variableFor(s.Replacement)
 	return s, ok && (isKafkaVariable || kafkaconfig.IsDurabilitySetting(name))
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A File is an input file. Its path uses forward slashes.
@@ -271,7 +271,8 @@ func nearestClusters(all []*Cluster, name, file string) []*Cluster {
 		}
 		switch n := clue.Nearness(c.File, file); {
 		case n > best:
-			nearest, best = []*Cluster{c}, n
+			nearest = []*Cluster{c}
+			best = n
 		case n == best:
 			nearest = append(nearest, c)
 		}

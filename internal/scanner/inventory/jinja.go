@@ -140,7 +140,8 @@ func extremeOf(items []*yamltree.Node, isLargest bool) (found *yamltree.Node) {
 			return nil
 		}
 		if found == nil || n != best && isLargest == (n > best) {
-			found, best = item, n
+			found = item
+			best = n
 		}
 	}
 	return found
@@ -152,7 +153,8 @@ func scalarAt(text string, at configfile.Location) *yamltree.Node {
 
 // splitOutsideBrackets returns the trimmed parts of an expression between the separators at its top level.
 func splitOutsideBrackets(text string, separator rune) (parts []string) {
-	depth, start := 0, 0
+	depth := 0
+	start := 0
 	for i, c := range text {
 		switch {
 		case c == '(' || c == '[':
@@ -160,7 +162,8 @@ func splitOutsideBrackets(text string, separator rune) (parts []string) {
 		case c == ')' || c == ']':
 			depth--
 		case c == separator && depth == 0:
-			parts, start = append(parts, strings.TrimSpace(text[start:i])), i+1
+			parts = append(parts, strings.TrimSpace(text[start:i]))
+			start = i + 1
 		}
 	}
 	return append(parts, strings.TrimSpace(text[start:]))

@@ -13,7 +13,8 @@ func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "n
 
 // kindOf returns the kind of a resource, qualified by its vendor where kinds are ambiguous.
 func kindOf(resource *yamltree.Node) string {
-	kind, version := resource.Get("kind").TrimmedText(), resource.Get("apiVersion").TrimmedText()
+	kind := resource.Get("kind").TrimmedText()
+	version := resource.Get("apiVersion").TrimmedText()
 	switch {
 	case strings.HasPrefix(version, "platform.confluent.io/"):
 		return "confluent/" + kind
@@ -32,7 +33,8 @@ type resourceKey struct{ kind, name string }
 // refer to them.
 func (r *reader) importKubernetes() {
 	for _, n := range r.resources {
-		all, named := resourceKey{kindOf(n), ""}, resourceKey{kindOf(n), nameOf(n)}
+		all := resourceKey{kindOf(n), ""}
+		named := resourceKey{kindOf(n), nameOf(n)}
 		r.resourceIndex[all] = append(r.resourceIndex[all], n)
 		if named != all {
 			r.resourceIndex[named] = append(r.resourceIndex[named], n)
@@ -110,7 +112,8 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 	best := -1
 	for _, n := range r.resourceIndex[resourceKey{kind, name}] {
 		if shared := clue.Nearness(n.File, file); shared > best {
-			nearest, best = n, shared
+			nearest = n
+			best = shared
 		}
 	}
 	return nearest

@@ -77,7 +77,8 @@ func (r *reader) addDefaultVariables(f File, variables []Property) {
 		switch c := &r.Applications[i]; {
 		case c.Line == 0 || IsDockerfile(c.File) || IsScript(c.File):
 		case c.runs(a.Name):
-			c.Properties, isDeployed = configfile.Override(variables, c.Properties), true
+			c.Properties = configfile.Override(variables, c.Properties)
+			isDeployed = true
 		case !r.isProject(c.Name): // The container may run the image under another name.
 			a.Properties = slices.DeleteFunc(a.Properties, func(p Property) bool {
 				_, isSet := configfile.Find(c.Properties, p.Name)
@@ -120,7 +121,8 @@ func (r *reader) importTerraformVariables(f File) {
 	if len(settings) == 0 {
 		return
 	}
-	m, lines := r.newTerraformModule(path.Dir(f.Path), r.newTerraformFiles()), strings.Split(f.Text, "\n")
+	m := r.newTerraformModule(path.Dir(f.Path), r.newTerraformFiles())
+	lines := strings.Split(f.Text, "\n")
 	var a Application
 	for i, line := range lines {
 		parts := regex.Cached(`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`).FindStringSubmatch(line)

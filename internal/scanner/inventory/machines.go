@@ -73,12 +73,14 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 // describeInstances returns the number of machines of a block, and the zone that they share.
 func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Property) {
 	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
-	count, size := m.attribute(own, "count"), m.attribute(own, strings.Fields(machineCountKeys)...)
+	count := m.attribute(own, "count")
+	size := m.attribute(own, strings.Fields(machineCountKeys)...)
 	_, hasCount := Count(count)
 	// A single machine in a called module is not counted, because the number of calls may be unknown.
 	isSingle := count.Value == "" && (size.Value != "" ||
 		m.caller == nil && (b.Type != "module" || strings.Contains(m.attribute(own, "source").Value, "ec2-instance")))
-	instances, isKnown := 0, hasCount || isSingle || b.Body.Attributes["for_each"] != nil
+	instances := 0
+	isKnown := hasCount || isSingle || b.Body.Attributes["for_each"] != nil
 	var zones []Property
 	if !isKnown || !m.forEachInstance(b, func() {
 		n, ok := Count(firstPresent(m.attribute(own, strings.Fields(machineCountKeys)...), Property{Value: "1"}))

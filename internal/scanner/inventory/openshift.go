@@ -17,7 +17,8 @@ import (
 // importOpenShiftTemplate imports the objects of a Template, with its parameters replaced as `oc process` does.
 // A value that is just one parameter is located where the parameter gets its value.
 func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
-	values, isUsed := parametersOf(f, n), map[string]bool{}
+	values := parametersOf(f, n)
+	isUsed := map[string]bool{}
 	expander := configfile.Expander{Pattern: `\$\{\{(\w+)\}\}|\$\{(\w+)\}`, Budget: configfile.MaxBytes, Lookup: func(match []string) (Property, bool) {
 		name := match[1] + match[2]
 		isUsed[name] = true
@@ -26,7 +27,8 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 		}
 		return Property{Name: name, Value: "${" + name + "}"}, true
 	}}
-	r.imported[f.Path], r.templateFiles = true, append(r.templateFiles, f.Path)
+	r.imported[f.Path] = true
+	r.templateFiles = append(r.templateFiles, f.Path)
 	for _, object := range expander.ExpandTree(n.Get("objects")).Values() {
 		if kind := object.Get("kind").TrimmedText(); kind != "" && kind != "PrometheusRule" { // A scenario can use only rules on disk.
 			r.resources = append(r.resources, object)
@@ -51,7 +53,8 @@ func isReplicationParameter(name string) bool {
 func parametersOf(f File, n *yamltree.Node) map[string]Property {
 	values := map[string]Property{}
 	for _, parameter := range n.Get("parameters").Values() {
-		name, value := parameter.Get("name").TrimmedText(), parameter.Get("value")
+		name := parameter.Get("name").TrimmedText()
+		value := parameter.Get("value")
 		if given, isGiven := configfile.Find(f.Parameters, name); isGiven {
 			values[name] = given
 		} else if value != nil && (value.Text != "" || parameter.Get("generate") == nil && !parameter.Get("required").HasText("true")) {
@@ -72,7 +75,8 @@ func withTemplateParameters(f File, variables []Property) []Property {
 		values := parametersOf(f, n)
 		for i, v := range variables {
 			if p, isParameter := values[strings.Trim(v.Value, "${}")]; isParameter && strings.HasPrefix(v.Value, "${") {
-				variables[i].Value, variables[i].Location = p.Value, p.Location
+				variables[i].Value = p.Value
+				variables[i].Location = p.Location
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(values)) {
@@ -121,7 +125,8 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 		if len(t.variants) == 0 {
 			continue
 		}
-		variants, consumed = append(variants, t.variants...), append(consumed, t.Path)
+		variants = append(variants, t.variants...)
+		consumed = append(consumed, t.Path)
 		if !t.isOverridden {
 			variants = append(variants, t.variant(t.Path, nil))
 		}

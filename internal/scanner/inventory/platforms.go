@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	catalogue "github.com/kafkasim/kafkasim/internal/formats/platform"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -113,7 +113,8 @@ func settingsAt(at configfile.Location, list string) (all []Property) {
 
 // applyPlatform sets a cluster's settings from those that the files give.
 func (c *Cluster) applyPlatform(p platform, written []Property) {
-	fixed, managed := settingsAt(c.Location, p.fixed), strings.Fields(p.managed)
+	fixed := settingsAt(c.Location, p.fixed)
+	managed := strings.Fields(p.managed)
 	var applied []Property
 	ignored := findMisnamed(written)
 	for _, s := range brokerSettings(written) {
@@ -125,7 +126,8 @@ func (c *Cluster) applyPlatform(p platform, written []Property) {
 			applied = append(applied, s)
 		}
 	}
-	c.Settings, c.platform = append(configfile.Override(settingsAt(c.Location, p.defaults), applied), fixed...), p
+	c.Settings = append(configfile.Override(settingsAt(c.Location, p.defaults), applied), fixed...)
+	c.platform = p
 	c.HasUnknownDefaults = p.hasUnknownDefaults
 	c.addIneffective(slices.DeleteFunc(ignored, func(s IneffectiveSetting) bool { return s.Value == unresolvedValue })...)
 }
@@ -139,7 +141,8 @@ func (p platform) applyTo(t *Topic) (ignored []IneffectiveSetting) {
 	fixed := settingsAt(t.Location, p.fixed)
 	for _, own := range append(settingsAt(t.Location, p.defaults), fixed...) {
 		written := t.get(own.Name)
-		isFixed, isSet := slices.Contains(fixed, own), written.Value != "" && written.Value != "-1"
+		isFixed := slices.Contains(fixed, own)
+		isSet := written.Value != "" && written.Value != "-1"
 		if _, isNumber := Count(written); isFixed && isSet && (isNumber || written.Value == "true") {
 			ignored = append(ignored, p.explainFixed(written, own))
 		}

@@ -152,7 +152,8 @@ func (r *reader) programsAround(a *Application) (found []*Program, isCertain boo
 // programsLoading returns the program that has a settings file in its folder. For the file of a shared module, it
 // also returns the programs that create their clients in that module.
 func (r *reader) programsLoading(file string) []*Program {
-	own, root := r.programAround(file), r.projectOf(file)
+	own := r.programAround(file)
+	root := r.projectOf(file)
 	return r.programsWith(func(p *Program) bool {
 		return p == own || root != "" && slices.ContainsFunc(p.Clients, func(c CodeClient) bool {
 			return strings.HasPrefix(c.File, root+"/") && r.projectOf(c.File) == root

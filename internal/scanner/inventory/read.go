@@ -240,7 +240,8 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 	case n.Get("kind").TrimmedText() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
 		r.resources = append(r.resources, n)
 	case n.Get("scenario") != nil && n.Get("duration") != nil: // A scenario is not part of the user's setup.
-		r.imported[f.Path], r.ledger.isScenario[f.Path] = true, true
+		r.imported[f.Path] = true
+		r.ledger.isScenario[f.Path] = true
 	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool { return group.Get("rules") != nil }):
 		r.addAlertFile(f.Path)
 	default:
@@ -286,7 +287,8 @@ func (r *reader) addTopic(t Topic) {
 func (r *reader) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
 	n := Note{Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability, IsUnread: true}
 	if !r.isNoted[n] {
-		r.isNoted[n], r.Notes = true, append(r.Notes, n)
+		r.isNoted[n] = true
+		r.Notes = append(r.Notes, n)
 	}
 }
 

@@ -61,7 +61,8 @@ func findTopicCommands(f File) (commands []Property) {
 		if !isCommand || strings.HasPrefix(first, "#") {
 			continue
 		}
-		start, isWordList := i, !strings.Contains(first, " --")
+		start := i
+		isWordList := !strings.Contains(first, " --")
 		for ; i+1 < len(lines); i++ {
 			next := strings.TrimSpace(lines[i+1])
 			isWord := strings.HasPrefix(next, "args:") || strings.HasPrefix(next, "- ") && !clue.ContainsAny(next, ": ", "kafka-topics", "kafka-configs")
@@ -144,11 +145,13 @@ func createdTopics(options []Property) (topics []Topic) {
 	for _, p := range options {
 		if p.Name == "topic" && t.Name != "" || p.Name == "partitions" && t.Partitions.Value != "" ||
 			p.Name == "replication-factor" && t.ReplicationFactor.Value != "" {
-			topics, t = append(topics, t), Topic{}
+			topics = append(topics, t)
+			t = Topic{}
 		}
 		switch p.Name {
 		case "topic":
-			t.Name, t.Location = p.Value, p.Location
+			t.Name = p.Value
+			t.Location = p.Location
 		case "partitions":
 			t.Partitions = p
 		case "replication-factor":
@@ -185,7 +188,8 @@ func (r *reader) addUnnamedTopic(t Topic) {
 	minISR, isKnown := Count(firstPresent(t.get(minISRSetting), countAt(1, t.Location)))
 	mayBeWeak := replicas < usualReplicas || !isKnown || minISR >= replicas
 	if mayBeWeak && isKnown && replicas > 0 && !strings.Contains(t.ReplicationFactor.Value, "$") { // A caller may replace a default.
-		t.Name, t.IsUnnamed = "created in "+path.Base(t.Location.String()), true
+		t.Name = "created in " + path.Base(t.Location.String())
+		t.IsUnnamed = true
 		r.addTopic(t)
 		return
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // importStrimziClusters imports each Kafka resource with its node pools. It leaves the placement of
@@ -25,7 +25,8 @@ func (r *reader) importStrimziClusters() {
 		}
 		for _, c := range owners {
 			if !slices.ContainsFunc(pools[c], func(p strimzi.NodePool) bool { return nameOf(p.Resource) == nameOf(n) }) {
-				pools[c], c.Files = append(pools[c], strimzi.ReadNodePool(n)), append(c.Files, n.File)
+				pools[c] = append(pools[c], strimzi.ReadNodePool(n))
+				c.Files = append(c.Files, n.File)
 			}
 		}
 	}
@@ -104,7 +105,8 @@ func (c *Cluster) describeNodePools(pools []strimzi.NodePool) {
 			c.DiskSize = firstPresent(strimziDiskSize(pool.Spec), c.DiskSize)
 		}
 		if pool.IsController {
-			controllers, isCombined = addCounts(controllers, replicas), isCombined && pool.IsBroker
+			controllers = addCounts(controllers, replicas)
+			isCombined = isCombined && pool.IsBroker
 		}
 	}
 	if brokers.Value != "" { // Node pools replace the replicas and the storage of the Kafka resource.

@@ -34,7 +34,8 @@ func (r *reader) importTerraform() {
 
 // findTerraformModules returns the modules that may concern Kafka. roots holds those that no other one calls.
 func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
-	isSeen, files := map[string]bool{}, r.newTerraformFiles()
+	isSeen := map[string]bool{}
+	files := r.newTerraformFiles()
 	for _, f := range r.terraform {
 		if dir := path.Dir(f.Path); !isSeen[dir] && clue.ContainsAny(f.Text, "kafka", "msk", "redpanda") {
 			isSeen[dir], modules = true, append(modules, r.newTerraformModule(dir, files))
@@ -217,7 +218,8 @@ func (m *terraformModule) blockSettings(b *hclsyntax.Block, types ...string) (al
 // configurationOf returns the aws_msk_configuration that a cluster refers to. A cluster without a
 // reference gets the one with the same name, and a module call is its own configuration. The result may be nil.
 func configurationOf(cluster *hclsyntax.Block, configurations []*hclsyntax.Block) *hclsyntax.Block {
-	name, arn := cluster.Labels[len(cluster.Labels)-1], configurationARN(cluster)
+	name := cluster.Labels[len(cluster.Labels)-1]
+	arn := configurationARN(cluster)
 	if arn == nil && cluster.Type == "module" {
 		return cluster
 	}
@@ -335,7 +337,8 @@ func (r *reader) importTerraformTopic(m *terraformModule, b *hclsyntax.Block, p 
 		Name: m.attribute(own, strings.Fields(topicNameKeys)...).Value, Location: locationOf(b.TypeRange),
 		Partitions: m.attribute(own, strings.Fields(partitionsKeys)...), ReplicationFactor: m.attribute(own, strings.Fields(replicasKeys)...),
 	}
-	t.Partitions.Name, t.ReplicationFactor.Name = "partitions", "replication_factor"
+	t.Partitions.Name = "partitions"
+	t.ReplicationFactor.Name = "replication_factor"
 	if t.Name == unresolvedValue {
 		t.Name = ""
 		r.note(t.Location, false, "the topic's name cannot be evaluated, so it is called %s", b.Labels[1])

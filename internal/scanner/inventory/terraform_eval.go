@@ -54,7 +54,8 @@ func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *t
 		case path.Ext(name) == ".tf":
 			m.blocks = append(m.blocks, body.Blocks...)
 		case f.Module != "" || name == "terraform.tfvars" || strings.HasSuffix(name, ".auto.tfvars") || isOnlyVariablesFile(files):
-			assignments, m.hasOwnVariables = append(assignments, sortedAttributes(body)...), m.hasOwnVariables || f.Module != ""
+			assignments = append(assignments, sortedAttributes(body)...)
+			m.hasOwnVariables = m.hasOwnVariables || f.Module != ""
 		case strings.Contains(f.Text, "kafka") || strings.Contains(f.Text, "broker"):
 			r.note(configfile.Location{File: f.Path}, false, "the variables are not applied; to apply them, pass only this .tfvars file with the .tf files")
 		}
@@ -94,7 +95,9 @@ func (m *terraformModule) newInstance() *terraformModule {
 // withInputs returns a copy of the module whose variables have the values that a call passes.
 func (m *terraformModule) withInputs(caller *terraformModule, call *hclsyntax.Block) *terraformModule {
 	instance := m.newInstance()
-	instance.root, instance.caller, instance.workspace = caller.root, caller, caller.workspace
+	instance.root = caller.root
+	instance.caller = caller
+	instance.workspace = caller.workspace
 	instance.definitions["terraform.workspace"] = caller.definitions["terraform.workspace"]
 	for _, a := range sortedAttributes(call.Body) {
 		instance.definitions["var."+a.Name] = caller.asConstant(a.Expr)

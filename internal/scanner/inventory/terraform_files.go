@@ -196,7 +196,8 @@ func (r *reader) claimFilesOfTopics(first int) {
 	for _, t := range r.Topics[first:] {
 		for _, p := range append([]Property{t.Partitions, t.ReplicationFactor}, t.Settings...) {
 			if p.File != "" {
-				r.imported[p.File], isClaimed[p.File] = true, !slices.Contains([]string{".tf", ".tfvars"}, path.Ext(p.File))
+				r.imported[p.File] = true
+				isClaimed[p.File] = !slices.Contains([]string{".tf", ".tfvars"}, path.Ext(p.File))
 			}
 		}
 	}

@@ -38,7 +38,8 @@ func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value ct
 	if object, ok := call.Args[0].(*hclsyntax.ObjectConsExpr); ok && isMap(value) {
 		return m.objectWithDefaults(object, value, owners)
 	}
-	attributes, items := map[string]cty.Value{}, []cty.Value{}
+	attributes := map[string]cty.Value{}
+	items := []cty.Value{}
 	for key, item := range value.Elements() {
 		item = m.withDefaults(call.Args[0], item, append(slices.Clip(owners), knownString(key)))
 		attributes[knownString(key)], items = item, append(items, item)
@@ -61,7 +62,8 @@ func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, v
 	maps.Copy(attributes, value.AsValueMap())
 	owners = slices.DeleteFunc(append(slices.Clone(owners), topicNamesIn(value)...), func(name string) bool { return name == "" })
 	for _, item := range object.Items {
-		name, constraint := literalText(item.KeyExpr), item.ValueExpr
+		name := literalText(item.KeyExpr)
+		constraint := item.ValueExpr
 		given, isGiven := attributes[name]
 		if call, ok := constraint.(*hclsyntax.FunctionCallExpr); ok && call.Name == "optional" && len(call.Args) > 0 {
 			constraint = call.Args[0]

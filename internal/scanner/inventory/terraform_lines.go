@@ -170,7 +170,8 @@ func namesIn(e hclsyntax.Expression) (names []string) {
 	var steps hcl.Traversal
 	switch e := e.(type) {
 	case *hclsyntax.ScopeTraversalExpr:
-		names, steps = []string{e.Traversal.RootName()}, e.Traversal
+		names = []string{e.Traversal.RootName()}
+		steps = e.Traversal
 	case *hclsyntax.RelativeTraversalExpr:
 		steps = e.Traversal
 	case *hclsyntax.LiteralValueExpr:

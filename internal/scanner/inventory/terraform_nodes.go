@@ -16,7 +16,8 @@ func (r *reader) findSingleZones() {
 	if !slices.ContainsFunc(r.terraform, func(f File) bool { return definesEKSNodes(f.Text) }) {
 		return
 	}
-	texts, callers := map[string][]File{}, map[string][]string{}
+	texts := map[string][]File{}
+	callers := map[string][]string{}
 	for _, f := range r.terraform {
 		folder := path.Dir(f.Path)
 		texts[folder] = append(texts[folder], f)
@@ -53,11 +54,13 @@ func localModulesIn(f File) (folders []string) {
 
 // filesOfModuleTree returns the files of a module and of all local modules that it calls.
 func filesOfModuleTree(root string, byFolder map[string][]File) []File {
-	files, isSeen := slices.Clone(byFolder[root]), map[string]bool{root: true}
+	files := slices.Clone(byFolder[root])
+	isSeen := map[string]bool{root: true}
 	for i := 0; i < len(files); i++ {
 		for _, folder := range localModulesIn(files[i]) {
 			if !isSeen[folder] {
-				isSeen[folder], files = true, append(files, byFolder[folder]...)
+				isSeen[folder] = true
+				files = append(files, byFolder[folder]...)
 			}
 		}
 	}

@@ -27,7 +27,8 @@ func (c *Cluster) deriveZonesOfMSK() {
 	c.RackCount = countAt(many, c.Brokers.Location)
 	if fitsFew {
 		// The files do not show whether AWS keeps its controllers in the same two zones.
-		c.RackCount, c.Controllers = countAt(few, c.Brokers.Location), Property{}
+		c.RackCount = countAt(few, c.Brokers.Location)
+		c.Controllers = Property{}
 	}
 	c.Assumptions = append(c.Assumptions, fmt.Sprintf("The files do not list the subnets. MSK divides its brokers equally among 2 or 3 zones, "+
 		"so the %d brokers are assumed to be in %s.", brokers, c.RackCount.Value))
@@ -43,7 +44,8 @@ func unknownList(length int) cty.Value {
 // defineSubnets defines the aws_subnet resources that have several instances, and the outputs of
 // the common network modules. It also defines data as unknown, so that expressions may refer to it.
 func (m *terraformModule) defineSubnets() {
-	subnets, modules := map[string]cty.Value{}, map[string]cty.Value{}
+	subnets := map[string]cty.Value{}
+	modules := map[string]cty.Value{}
 	m.context.Variables["data"] = cty.DynamicVal
 	for _, b := range m.blocks {
 		if resourceType(b) == "aws_subnet" && (b.Body.Attributes["count"] != nil || b.Body.Attributes["for_each"] != nil) {

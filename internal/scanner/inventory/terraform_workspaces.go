@@ -118,7 +118,8 @@ func (m *terraformModule) findWorkspaces(modules []*terraformModule) (selector s
 		uses.collect(m.withWorkspace(reference, selectorMark), modules, 0)
 		all := uses.workspaces(current)
 		if len(all) > 0 && (len(names) == 0 || rankSelector(reference, all) > rankSelector(selector, names)) {
-			selector, names = reference, all
+			selector = reference
+			names = all
 		}
 	}
 	return selector, names
@@ -180,7 +181,8 @@ func (u *selectorUses) addNode(m *terraformModule, node hclsyntax.Node, isValida
 		u.values = append(u.values, knownString(v))
 		if v.IsKnown() && !v.IsNull() && v.CanIterateElements() {
 			for key, item := range v.Elements() {
-				u.values, u.isComplete = append(u.values, cmp.Or(knownString(key), knownString(item))), u.isComplete || isComplete
+				u.values = append(u.values, cmp.Or(knownString(key), knownString(item)))
+				u.isComplete = u.isComplete || isComplete
 			}
 		}
 	}

@@ -16,9 +16,11 @@ func (r *reader) importToolOutput(f File) bool {
 		return false
 	}
 	var settings []Property
-	brokerIDs, topic := map[string]bool{}, -1
+	brokerIDs := map[string]bool{}
+	topic := -1
 	topicLine := regex.Cached(`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s*(?:Configs: ?(\S*))?`)
-	replicasLine, headerLine := regex.Cached(`Replicas: ?([\d,]+)`), regex.Cached(`(?i)configs for (topic '?([\w.-]+)|broker)`)
+	replicasLine := regex.Cached(`Replicas: ?([\d,]+)`)
+	headerLine := regex.Cached(`(?i)configs for (topic '?([\w.-]+)|broker)`)
 	settingLine := regex.Cached(`^\s*([\w.]+)=(.*?) sensitive=false`)
 	for i, line := range strings.Split(f.Text, "\n") {
 		at := configfile.Location{File: f.Path, Line: i + 1}
@@ -97,7 +99,8 @@ func (r *reader) importGroupDescriptions(f File) {
 	}
 	groups := map[string]*group{}
 	row := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+[\d-]+\s+[\d-]+\s+[\d-]+\s+(\S+)`)
-	shareRow, isShare := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+([\d-]+)`), false
+	shareRow := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+([\d-]+)`)
+	isShare := false
 	for i, line := range strings.Split(f.Text, "\n") {
 		parts := row.FindStringSubmatch(line)
 		isShare = strings.Contains(line, " START-OFFSET") || isShare && !strings.HasPrefix(line, "GROUP ")
@@ -110,7 +113,8 @@ func (r *reader) importGroupDescriptions(f File) {
 		if groups[parts[1]] == nil {
 			groups[parts[1]] = &group{configfile.Location{File: f.Path, Line: i + 1}, map[string]bool{}, map[string]bool{}, isShare}
 		}
-		groups[parts[1]].topics[parts[2]], groups[parts[1]].members[parts[3]] = true, true
+		groups[parts[1]].topics[parts[2]] = true
+		groups[parts[1]].members[parts[3]] = true
 	}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		g := groups[name]

@@ -133,7 +133,8 @@ func (r *reader) markUnreadBrokerSettings() {
 	if len(r.Clusters) == 0 {
 		return
 	}
-	isRead, mentions := r.readSettings(), map[string][]Property{}
+	isRead := r.readSettings()
+	mentions := map[string][]Property{}
 	for _, c := range r.Clusters {
 		for _, file := range c.Files {
 			if _, isCached := mentions[file]; !isCached {
@@ -202,7 +203,8 @@ func (r *reader) readSettings() map[Property]bool {
 		for _, p := range a.Properties {
 			if a.Line > 0 && clue.ContainsAny(strings.ToLower(p.Name), "sync", "unclean") {
 				// Kubernetes has the name of a variable on the line above its value.
-				isRead[Property{Location: p.Location}], isRead[Property{Location: configfile.Location{File: p.File, Line: p.Line - 1}}] = true, true
+				isRead[Property{Location: p.Location}] = true
+				isRead[Property{Location: configfile.Location{File: p.File, Line: p.Line - 1}}] = true
 			}
 		}
 	}

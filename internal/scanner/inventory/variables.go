@@ -45,12 +45,14 @@ func (r *reader) parseYAML(f File) ([]*yamltree.Node, error) {
 // withoutTemplateSyntax turns a template into YAML with the same line numbers. It removes conditions and
 // loops with their content. ok is false if that could remove a setting, or if the template generates structure.
 func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
-	lines, depth := strings.Split(template, "\n"), 0
+	lines := strings.Split(template, "\n")
+	depth := 0
 	for i, line := range lines {
 		if depth == 0 && !strings.Contains(line, "{{") && !strings.Contains(line, "{%") {
 			continue
 		}
-		opened, trimmed := len(r.patterns.blockStart.FindAllString(line, -1)), strings.TrimSpace(line)
+		opened := len(r.patterns.blockStart.FindAllString(line, -1))
+		trimmed := strings.TrimSpace(line)
 		switch {
 		case depth > 0 || opened > 0 || strings.HasPrefix(trimmed, "{%"):
 			if r.patterns.structure.MatchString(line) {
@@ -78,7 +80,9 @@ func (r *reader) fillInVariables(n *yamltree.Node) {
 	if n != nil && strings.Contains(n.Text, openMark) {
 		n.Text = strings.ReplaceAll(strings.ReplaceAll(n.Text, openMark, "{{ "), closeMark, " }}")
 		p := r.resolveVariables(Property{Value: n.Text, Location: configfile.LocationOf(n)}, nil)
-		n.Text, n.File, n.Line = p.Value, p.File, p.Line
+		n.Text = p.Value
+		n.File = p.File
+		n.Line = p.Line
 	}
 }
 

@@ -59,7 +59,8 @@ func (l *ledger) record(v *Inventory) {
 	for i := range v.Applications {
 		for _, p := range v.Applications[i].Properties {
 			if name := clue.SettingNamed(p.Name); name != "" && !strings.ContainsAny(p.Value, `"';, `) {
-				l.isRead[p.Location], l.lastLine[fileKey{p.File, name}] = true, p.Line
+				l.isRead[p.Location] = true
+				l.lastLine[fileKey{p.File, name}] = p.Line
 			}
 		}
 	}
@@ -67,7 +68,8 @@ func (l *ledger) record(v *Inventory) {
 
 // noteWeakLines reports the first weak line of each file that is not accounted for.
 func (r *reader) noteWeakLines() {
-	isNoted, isConsumed := map[configfile.Location]bool{}, map[string]bool{}
+	isNoted := map[configfile.Location]bool{}
+	isConsumed := map[string]bool{}
 	for _, n := range r.Notes {
 		isNoted[n.Location] = isNoted[n.Location] || n.AffectsDurability
 	}
@@ -104,9 +106,12 @@ func (r *reader) findUnreadLine(f File, weak []clue.Setting, replicas string, is
 	if len(weak) == 0 {
 		return clue.Setting{}, false
 	}
-	isOverridden, isIndirect, isEvaluated := r.overriddenVariables(f), r.explainsReplicas(f, weak, replicas), r.evaluatedLines(f)
+	isOverridden := r.overriddenVariables(f)
+	isIndirect := r.explainsReplicas(f, weak, replicas)
+	isEvaluated := r.evaluatedLines(f)
 	for _, s := range weak {
-		at, keyAt := configfile.Location{File: f.Path, Line: s.ValueLine}, configfile.Location{File: f.Path, Line: s.Line}
+		at := configfile.Location{File: f.Path, Line: s.ValueLine}
+		keyAt := configfile.Location{File: f.Path, Line: s.Line}
 		switch {
 		case r.ledger.isRead[at], r.ledger.isRead[keyAt], isNoted[at], isOverridden[s.Key]:
 		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil && isApplicationFile(f.Path):
@@ -151,7 +156,8 @@ func (r *reader) explainsReplicas(f File, weak []clue.Setting, replicas string) 
 	for _, s := range weak {
 		isWeak[s.ValueLine] = true
 	}
-	lines, suppliesVariables := strings.Split("\n"+f.Text, "\n"), r.suppliesVariables(f.Path)
+	lines := strings.Split("\n"+f.Text, "\n")
+	suppliesVariables := r.suppliesVariables(f.Path)
 	return slices.ContainsFunc(r.ledger.replicas[replicas], func(at configfile.Location) bool {
 		if at.File != f.Path {
 			return suppliesVariables

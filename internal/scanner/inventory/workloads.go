@@ -25,9 +25,11 @@ type workload struct {
 
 // workloadsOf returns the workloads that a resource defines.
 func workloadsOf(n *yamltree.Node) (found []workload) {
-	kind, one := kindOf(n), countAt(1, configfile.LocationOf(n))
+	kind := kindOf(n)
+	one := countAt(1, configfile.LocationOf(n))
 	w := workload{name: nameOf(n), resource: n, pod: nodeAt(n, "spec/template/spec spec/jobTemplate/spec/template/spec spec")}
-	w.containers, w.replicas = w.pod.Get("containers").Values(), firstPresent(configfile.ValueAt(nodeAt(n, "spec/replicas spec/parallelism")), one)
+	w.containers = w.pod.Get("containers").Values()
+	w.replicas = firstPresent(configfile.ValueAt(nodeAt(n, "spec/replicas spec/parallelism")), one)
 	switch {
 	case strings.HasPrefix(n.Get("metadata", "annotations", "helm.sh/hook").TrimmedText(), "test"):
 		return nil
@@ -44,7 +46,8 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 		}
 		return found
 	case strings.HasPrefix(n.Get("apiVersion").TrimmedText(), "nais.io/") && w.pod != nil:
-		w.containers, w.replicas = []*yamltree.Node{w.pod}, configfile.ValueAt(w.pod, "replicas", "min")
+		w.containers = []*yamltree.Node{w.pod}
+		w.replicas = configfile.ValueAt(w.pod, "replicas", "min")
 	}
 	if len(w.containers) == 0 {
 		return nil
@@ -95,7 +98,8 @@ func (r *reader) variablesOf(container *yamltree.Node) (found []Property) {
 func (r *reader) importApplicationWorkload(w *workload) {
 	var all []Property
 	for _, configMap := range w.configMaps {
-		all, r.imported[configMap.File] = configfile.Override(all, configfile.Flatten(configMap.Get("data"))), true
+		all = configfile.Override(all, configfile.Flatten(configMap.Get("data")))
+		r.imported[configMap.File] = true
 	}
 	for _, container := range w.containers {
 		all = configfile.Override(all,
@@ -159,8 +163,10 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 	var files []yamltree.Entry
 	for _, configMap := range w.configMaps {
 		contents := r.contentsOf(configMap)
-		c.variables, c.files = append(c.variables, contents.variables...), append(c.files, contents.settings...)
-		files, scripts = append(files, contents.brokerFiles...), append(scripts, contents.scripts...)
+		c.variables = append(c.variables, contents.variables...)
+		c.files = append(c.files, contents.settings...)
+		files = append(files, contents.brokerFiles...)
+		scripts = append(scripts, contents.scripts...)
 	}
 	for _, file := range w.selectFiles(files) {
 		all, _ := configfile.ReadEmbedded(file.Value, file.Key) // contentsOf has read it without an error.
@@ -282,7 +288,8 @@ func mountsOf(container *yamltree.Node, dir string) (mounts []*yamltree.Node) {
 	for _, mount := range container.Get("volumeMounts").Values() {
 		switch target := withSlash(mount.Get("mountPath").TrimmedText()); {
 		case strings.HasPrefix(withSlash(dir), target) && len(target) > longest:
-			innermost, longest = []*yamltree.Node{mount}, len(target)
+			innermost = []*yamltree.Node{mount}
+			longest = len(target)
 		case strings.HasPrefix(target, withSlash(dir)) || strings.ContainsAny(target, "${"):
 			mounts = append(mounts, mount)
 		}
@@ -378,7 +385,8 @@ func isLocalAddress(address string) bool { return clue.ContainsAny(address, "loc
 // zooKeeperReplicas returns the size of the ZooKeeper workload of some brokers. It is the one with the name in their
 // zookeeper.connect, or else the one next to that Service or to the brokers. Brokers that run their own have none.
 func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
-	host, file := regex.Cached(`^[\w-]*`).FindString(address), brokers.resource.File
+	host := regex.Cached(`^[\w-]*`).FindString(address)
+	file := brokers.resource.File
 	if isLocalAddress(address) || slices.ContainsFunc(entriesAt(brokers.pod, "containers/*/ports/*"), func(port yamltree.Entry) bool {
 		return port.Value.Get("containerPort").HasText("2181")
 	}) {

@@ -24,7 +24,8 @@ func (s *search) addArgoApplication(n *yamltree.Node) {
 
 // addArgoSource adds the releases of one source. names holds the values that were inferred for parameters.
 func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
-	helm, destination := source.Get("helm"), n.Get("spec", "destination")
+	helm := source.Get("helm")
+	destination := n.Get("spec", "destination")
 	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(), destination.Get("namespace").TrimmedText())
 	b.Names = append(b.Names, slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.Get("name").TrimmedText()}),
 		func(name string) bool { return name == "" || isTemplated(name) })...)
@@ -37,7 +38,8 @@ func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
 	if isTemplated(b.Namespace) {
 		b.Namespace = ""
 	}
-	files, isOptional := helm.Get("valueFiles").ItemsOrNil(), helm.Get("ignoreMissingValueFiles").HasText("true")
+	files := helm.Get("valueFiles").ItemsOrNil()
+	isOptional := helm.Get("ignoreMissingValueFiles").HasText("true")
 	for _, file := range files {
 		bindings := s.findBindings(file.TrimmedText(), b.resolveArgoFile)
 		for _, bound := range bindings {
@@ -59,7 +61,9 @@ func isTemplated(text string) bool { return strings.Contains(text, "{{") }
 
 // useArgoChart selects the chart of a source, and reports whether the source is a release.
 func (b *builder) useArgoChart(source *yamltree.Node) bool {
-	chart, folder, repository := source.Get("chart").TrimmedText(), source.Get("path").TrimmedText(), source.Get("repoURL").TrimmedText()
+	chart := source.Get("chart").TrimmedText()
+	folder := source.Get("path").TrimmedText()
+	repository := source.Get("repoURL").TrimmedText()
 	switch {
 	case isTemplated(chart + folder):
 		// Without values of its own, a local chart is audited as its variants are.

@@ -51,9 +51,13 @@ func newGap(at configfile.Location, format string, args ...any) gap {
 // newBuilder starts a release that is defined at a line, which may be in a rendered file.
 func (s *search) newBuilder(tool string, at configfile.Location, name, namespace string) *builder {
 	b := &builder{search: s, Release: Release{Location: s.onDisk(at), Name: name, Namespace: namespace}}
-	b.Tool, b.Entry, b.remote.Location = tool, at.File, b.Location
+	b.Tool = tool
+	b.Entry = at.File
+	b.remote.Location = b.Location
 	if r := s.renderings[at.File]; r != nil {
-		b.Entry, b.Names, b.isNested = r.Entry, slices.Clone(r.Names), isOutputOfChart(r)
+		b.Entry = r.Entry
+		b.Names = slices.Clone(r.Names)
+		b.isNested = isOutputOfChart(r)
 	}
 	return b
 }
@@ -61,9 +65,12 @@ func (s *search) newBuilder(tool string, at configfile.Location, name, namespace
 // useRemoteChart selects a chart from a chart repository, unless its source is among the files.
 func (b *builder) useRemoteChart(repository, name string, version *yamltree.Node) {
 	if folder, base := path.Split(name); folder != "" { // An OCI reference, or the name of a repository.
-		repository, name = cmp.Or(repository, folder), base
+		repository = cmp.Or(repository, folder)
+		name = base
 	}
-	b.remote.Name, b.remote.Repository, b.remote.Version = name, repository, version.TrimmedText()
+	b.remote.Name = name
+	b.remote.Repository = repository
+	b.remote.Version = version.TrimmedText()
 	if version != nil {
 		b.remote.Location = b.search.onDisk(configfile.LocationOf(version))
 	}
@@ -94,7 +101,8 @@ func (b *builder) addLayer(file string, values *yamltree.Node) {
 	if b.search.renderings[values.File] != nil {
 		values = relocated(values, b.search.onDisk)
 	}
-	b.Layers, b.values = append(b.Layers, Layer{file, values}), values.MergedOver(b.values)
+	b.Layers = append(b.Layers, Layer{file, values})
+	b.values = values.MergedOver(b.values)
 }
 
 // addFile adds a values file that is named at a line.
@@ -196,7 +204,8 @@ func (b *builder) finish() {
 		b.Inputs = append(b.Inputs, b.Chart)
 		b.addArchive(b.Chart, "", b.values)
 	default:
-		b.remote.ReleaseName, b.remote.Values = b.Name, b.values
+		b.remote.ReleaseName = b.Name
+		b.remote.Values = b.values
 		b.RemoteCharts = append(b.RemoteCharts, b.remote)
 	}
 	slices.Sort(b.Inputs)
@@ -251,7 +260,8 @@ func (b *builder) mayDecideDurability() bool {
 func relocated(n *yamltree.Node, move func(configfile.Location) configfile.Location) *yamltree.Node {
 	position := func(p yamltree.Position, offset int) yamltree.Position {
 		at := move(configfile.Location{File: p.File, Line: p.Line + offset})
-		p.File, p.Line = at.File, max(0, at.Line-offset)
+		p.File = at.File
+		p.Line = max(0, at.Line-offset)
 		return p
 	}
 	return n.Transformed(func(n *yamltree.Node) {

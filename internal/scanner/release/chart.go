@@ -34,13 +34,15 @@ func (s *search) loadCharts() {
 	for _, name := range s.names {
 		if path.Base(name) == "Chart.yaml" {
 			c := s.loadChart(path.Dir(name))
-			s.charts[c.folder], s.chartList = c, append(s.chartList, c)
+			s.charts[c.folder] = c
+			s.chartList = append(s.chartList, c)
 		}
 	}
 	for _, c := range s.chartList {
 		parent := s.charts[path.Dir(path.Dir(c.folder))]
 		if parent != nil && path.Base(path.Dir(c.folder)) == "charts" {
-			parent.vendored, c.isDependency = append(parent.vendored, c), true
+			parent.vendored = append(parent.vendored, c)
+			c.isDependency = true
 		}
 	}
 	for _, c := range s.chartList {
@@ -71,7 +73,8 @@ func (s *search) loadChart(folder string) *chart {
 	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(), read("requirements.yaml").Get("dependencies").ItemsOrNil())
 	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(), read("requirements.lock").Get("dependencies").ItemsOrNil())
 	contents := slices.Concat(s.Below(path.Join(folder, "templates")), s.Below(path.Join(folder, "charts")))
-	c.hasTemplates, c.files = len(contents) > 0, append(c.files, contents...)
+	c.hasTemplates = len(contents) > 0
+	c.files = append(c.files, contents...)
 	const commentOrPolicy = `(?m)^\s*#.*|include "[\w.-]*(?i:networkpolicy|egress)[\w.-]*"`
 	c.concernsKafka = slices.ContainsFunc(c.files, func(name string) bool {
 		if path.Ext(name) == ".tgz" {
@@ -98,7 +101,8 @@ func (s *search) loadChart(folder string) *chart {
 
 // chartOf returns the folder that has a dependency of a chart, or nil.
 func (s *search) chartOf(parent *chart, dependency *yamltree.Node) *chart {
-	name, repository := dependency.Get("name").TrimmedText(), dependency.Get("repository").TrimmedText()
+	name := dependency.Get("name").TrimmedText()
+	repository := dependency.Get("repository").TrimmedText()
 	if i := slices.IndexFunc(parent.vendored, func(c *chart) bool { return c.name == name }); i >= 0 {
 		return parent.vendored[i]
 	}
@@ -162,7 +166,8 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 
 // remoteDependency describes a dependency, with the version of the lock file if Chart.yaml has a range.
 func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChart {
-	name, version := dependency.Get("name").TrimmedText(), dependency.Get("version")
+	name := dependency.Get("name").TrimmedText()
+	version := dependency.Get("version")
 	isRange := version == nil || strings.ContainsAny(version.Text, "^~*xX<>|") || strings.Count(version.Text, ".") < 2
 	i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) })
 	if i >= 0 && isRange {
@@ -188,7 +193,9 @@ func (b *builder) resolveChart(c *chart) {
 	b.IsParent = c.isParent
 	if c.isIncompleteBitnamiKafka() {
 		version := cmp.Or(c.metadata.Get("version"), c.metadata)
-		b.Chart, b.Inputs, b.ConcernsKafka = "", append(b.Inputs, c.files...), true
+		b.Chart = ""
+		b.Inputs = append(b.Inputs, c.files...)
+		b.ConcernsKafka = true
 		b.RemoteCharts = []inventory.RemoteChart{{
 			Name: c.name, Repository: "bitnami", Version: version.TrimmedText(), Location: configfile.LocationOf(version),
 			ReleaseName: b.Name, Values: b.values.MergedOver(c.values),
@@ -198,7 +205,8 @@ func (b *builder) resolveChart(c *chart) {
 	w := dependencyWalk{builder: b, tags: b.values.MergedOver(c.values).Get("tags")}
 	w.visit(c, "", b.values, nil)
 	if !c.hasTemplates && len(b.LinkedCharts) == 0 {
-		b.Chart, b.gaps = "", append(b.gaps, c.problems...)
+		b.Chart = ""
+		b.gaps = append(b.gaps, c.problems...)
 	}
 }
 
@@ -254,12 +262,15 @@ func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node
 		w.addGap(w.Location, "the dependencies of the chart form a cycle, or there are more than %d", maxVisits)
 		return
 	}
-	w.Inputs, w.ConcernsKafka = append(w.Inputs, c.files...), w.ConcernsKafka || c.concernsKafka
+	w.Inputs = append(w.Inputs, c.files...)
+	w.ConcernsKafka = w.ConcernsKafka || c.concernsKafka
 	w.hasDurabilityFile = w.hasDurabilityFile || c.mayDecideDurability
 	w.addVendored(c, prefix, overrides)
-	values, parents := overrides.MergedOver(c.values), append(slices.Clip(parents), c)
+	values := overrides.MergedOver(c.values)
+	parents = append(slices.Clip(parents), c)
 	for _, dependency := range c.dependencies {
-		sub, key := w.search.chartOf(c, dependency), keyOf(dependency)
+		sub := w.search.chartOf(c, dependency)
+		key := keyOf(dependency)
 		if sub != nil && !slices.Contains(c.vendored, sub) && !slices.Contains(parents, sub) {
 			w.link(c, sub)
 		}
@@ -271,7 +282,8 @@ func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node
 			w.addArchive(archive, prefix+key+".", values.Get(key))
 		default:
 			remote := c.remoteDependency(dependency)
-			remote.Values, remote.Prefix = valuesOfSubchart(values, key), prefix+key+"."
+			remote.Values = valuesOfSubchart(values, key)
+			remote.Prefix = prefix + key + "."
 			w.RemoteCharts = append(w.RemoteCharts, remote)
 		}
 	}
@@ -301,7 +313,8 @@ func valuesOfSubchart(values *yamltree.Node, key string) *yamltree.Node {
 
 func (w *dependencyWalk) link(parent, sub *chart) {
 	if link := (LinkedChart{parent.folder, sub.folder}); !slices.Contains(w.LinkedCharts, link) {
-		w.LinkedCharts, w.Inputs = append(w.LinkedCharts, link), append(w.Inputs, sub.files...)
+		w.LinkedCharts = append(w.LinkedCharts, link)
+		w.Inputs = append(w.Inputs, sub.files...)
 	}
 }
 

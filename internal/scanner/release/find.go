@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // A search is one call of Find.
@@ -102,7 +102,8 @@ func mayInstallBrokersOrTopics(name string) bool {
 // placeholder may be to any chart that starts like it.
 func (s *search) namesLocalChart(text string, hasProperty func(*chart) bool) bool {
 	for _, match := range regex.Cached(`\b(?:chart|path)"?\s*[:=]\s*["']?(?:\$\{path\.\w+\})?([^\s"'{$,}]*)([{$])?`).FindAllStringSubmatch(text, -1) {
-		written, isPrefix := strings.TrimLeft(match[1], "./"), match[2] != ""
+		written := strings.TrimLeft(match[1], "./")
+		isPrefix := match[2] != ""
 		if slices.ContainsFunc(s.chartList, func(c *chart) bool {
 			isNamed := slices.Contains([]string{c.name, path.Base(c.folder)}, path.Base(written))
 			return hasProperty(c) && (isNamed || isPrefix && strings.Contains("/"+c.folder, "/"+written))

@@ -47,7 +47,8 @@ func scalarAt(at configfile.Location, text string) *yamltree.Node {
 }
 
 func (b *builder) useFluxChart(release *yamltree.Node) {
-	s, spec := b.search, release.Get("spec", "chart", "spec")
+	s := b.search
+	spec := release.Get("spec", "chart", "spec")
 	if reference := release.Get("spec", "chartRef"); reference != nil {
 		source := s.referencedResource(reference).Get("spec")
 		if !reference.Get("kind").HasText("HelmChart") {
@@ -57,7 +58,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 		spec = source
 	}
 	old := release.Get("spec", "chart") // Flux 1 has no source resources.
-	chart, source := cmp.Or(spec.Get("chart"), old.Get("name"), old.Get("path")).TrimmedText(), spec.Get("sourceRef")
+	chart := cmp.Or(spec.Get("chart"), old.Get("name"), old.Get("path")).TrimmedText()
+	source := spec.Get("sourceRef")
 	if chart == "" {
 		b.addGap(configfile.LocationOf(release), "the HelmRelease %s names no chart", nameOf(release))
 		return
@@ -83,7 +85,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 // referencedResource returns the nearest resource that has the kind and name of a reference, or nil.
 func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree.Node) {
 	const hashLength = 10 // of the suffix that Kustomize's generators add
-	kind, name := reference.Get("kind").TrimmedText(), reference.Get("name").TrimmedText()
+	kind := reference.Get("kind").TrimmedText()
+	name := reference.Get("name").TrimmedText()
 	if name == "" {
 		return nil
 	}
@@ -114,7 +117,8 @@ func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
 // referencedValue returns the text that an entry of valuesFrom refers to, or nil. The encoded data of a
 // Secret is never read.
 func (b *builder) referencedValue(reference *yamltree.Node) *yamltree.Node {
-	n, field := b.search.referencedResource(reference), "data"
+	n := b.search.referencedResource(reference)
+	field := "data"
 	if reference.Get("kind").HasText("Secret") {
 		field = "stringData"
 	}

@@ -121,7 +121,8 @@ func (h *helmfile) resolve(name string) string { return path.Join(path.Dir(h.nam
 
 // load evaluates the documents of a state file one after another, each with the values that the earlier ones define.
 func (h *helmfile) load(name string, depth int) {
-	h.search.isLoaded[name], h.inputs = true, append(h.inputs, name)
+	h.search.isLoaded[name] = true
+	h.inputs = append(h.inputs, name)
 	text, err := h.search.Read(name)
 	h.search.loadCount++
 	if depth > maxHelmfileDepth || h.search.loadCount > maxHelmfileLoads {
@@ -138,15 +139,21 @@ func (h *helmfile) load(name string, depth int) {
 		if isTemplated(document) && regex.Cached(`(?m)^(?:environments|values|bases):`).MatchString(document) && strings.Contains(document, "Values") {
 			// The document may use the values that it defines. Before version 1, Helmfile rendered it twice for that.
 			trial := *h
-			trial.inputs, trial.skipped, trial.unread = slices.Clip(h.inputs), nil, nil
-			trial.releases, trial.children, trial.unused, trial.missing = nil, nil, nil, nil
+			trial.inputs = slices.Clip(h.inputs)
+			trial.skipped = nil
+			trial.unread = nil
+			trial.releases = nil
+			trial.children = nil
+			trial.unused = nil
+			trial.missing = nil
 			trial.apply(e.root, depth)
 			e, err = h.search.evaluate(t, trial.state())
 		}
 		if err != nil {
 			h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(document))
 		}
-		h.skipped, h.inputs = append(h.skipped, e.skipped...), append(h.inputs, e.inputs...)
+		h.skipped = append(h.skipped, e.skipped...)
+		h.inputs = append(h.inputs, e.inputs...)
 		h.apply(e.root, depth)
 		if len(e.skipped) == 0 && err == nil {
 			h.unused = append(h.unused, h.findSwitchedOff(document)...)
@@ -178,7 +185,8 @@ func (h *helmfile) apply(document *yamltree.Node, depth int) {
 	environment := document.Get("environments", h.environment)
 	h.defaults = h.mergeValues(h.defaults, document.Get("values").ItemsOrNil())
 	h.values = h.mergeValues(h.values, slices.Concat(environment.Get("values").ItemsOrNil(), environment.Get("secrets").ItemsOrNil()))
-	h.root, h.children = document.MergedOver(h.root), append(h.children, document.Get("helmfiles").ItemsOrNil()...)
+	h.root = document.MergedOver(h.root)
+	h.children = append(h.children, document.Get("helmfiles").ItemsOrNil()...)
 	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.Get("releases").ItemsOrNil()), func(n *yamltree.Node) bool { return !n.IsMap() })...)
 }
 
@@ -209,7 +217,9 @@ func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *y
 				text, _ := h.search.Read(name) // err describes the problem.
 				e.skipped = append(e.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(text))
 			}
-			values, h.unread, h.inputs = e.root.MergedOver(values), append(h.unread, e.skipped...), append(h.inputs, name)
+			values = e.root.MergedOver(values)
+			h.unread = append(h.unread, e.skipped...)
+			h.inputs = append(h.inputs, name)
 		case item.TrimmedText() != "" && !strings.Contains(item.Text, ":"): // A URL may contain a token.
 			h.missing = append(h.missing, newGap(configfile.LocationOf(item), "the environment's values file %s does not exist", name))
 		}
@@ -245,7 +255,9 @@ func (h *helmfile) addChildren() {
 				continue
 			}
 			lister := *h
-			lister.inputs, lister.unread, lister.missing = nil, nil, nil
+			lister.inputs = nil
+			lister.unread = nil
+			lister.missing = nil
 			overrides := lister.mergeValues(nil, entry.Get("values").ItemsOrNil())
 			helmfile{
 				search: h.search, name: name, environment: h.environment, parent: h, overrides: overrides,

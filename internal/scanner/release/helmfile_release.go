@@ -54,7 +54,9 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 		return
 	}
 	b := h.search.newBuilder("Helmfile", configfile.LocationOf(n), own.Name, own.Namespace)
-	b.Entry, b.Inputs, b.gaps = h.name, slices.Clone(h.inputs), slices.Concat(skipped, h.unread)
+	b.Entry = h.name
+	b.Inputs = slices.Clone(h.inputs)
+	b.gaps = slices.Concat(skipped, h.unread)
 	if h.environment != defaultEnvironment {
 		b.Names = []string{h.environment}
 	}
@@ -130,7 +132,8 @@ func (h *helmfile) addValues(b *builder, item *yamltree.Node, release TemplateRe
 	case err != nil:
 		b.addUnreadFile(configfile.LocationOf(item), name, err)
 	case path.Ext(name) == ".gotmpl":
-		b.Inputs, b.gaps = append(append(b.Inputs, name), e.inputs...), append(b.gaps, e.skipped...)
+		b.Inputs = append(append(b.Inputs, name), e.inputs...)
+		b.gaps = append(b.gaps, e.skipped...)
 		b.addLayer("", e.root)
 	default:
 		b.addLayer(name, e.root)

@@ -39,7 +39,8 @@ func (s *search) findEnvironmentKey(c *chart, names []string) (key string, files
 			}
 			byKey[p.Name] = append(byKey[p.Name], name)
 			if len(byKey[p.Name]) > max(1, len(files)) {
-				key, files = p.Name, byKey[p.Name]
+				key = p.Name
+				files = byKey[p.Name]
 			}
 		}
 	}
@@ -68,7 +69,8 @@ func (s *search) withoutSwitchedOff(c *chart, names []string) (kept []string) {
 			kept = append(kept, name)
 		}
 	}
-	s.releases[i].Unused, s.switchedOff = slices.Concat(s.releases[i].Unused, unused), append(s.switchedOff, unused...)
+	s.releases[i].Unused = slices.Concat(s.releases[i].Unused, unused)
+	s.switchedOff = append(s.switchedOff, unused...)
 	return kept
 }
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // A Release is one installation of a chart. It becomes one inventory.File with its Rendering, its
@@ -50,7 +50,9 @@ func (r *Release) NoteAbout(at configfile.Location, text string, mayHideFinding 
 	case r.Entry != at.File && stage.IsNonProduction(own):
 		n.Location, n.Text = configfile.Location{File: r.Entry}, n.String()
 	case slices.ContainsFunc(r.Names, isSurelyOther):
-		n.Text, n.AffectsDurability, n.IsUnread = "in "+r.Names[slices.IndexFunc(r.Names, isSurelyOther)]+", "+text, false, false
+		n.Text = "in " + r.Names[slices.IndexFunc(r.Names, isSurelyOther)] + ", " + text
+		n.AffectsDurability = false
+		n.IsUnread = false
 	}
 	return n
 }

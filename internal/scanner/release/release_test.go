@@ -10,8 +10,8 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // TestFind runs the files in testdata. The input of the command "find" is a set of files in txtar format. Its
@@ -49,7 +49,8 @@ func describe(archive string) string {
 	var names []string
 	var manifests []inventory.File
 	for _, f := range txtar.Parse([]byte(archive)).Files {
-		texts[f.Name], names = string(f.Data), append(names, f.Name)
+		texts[f.Name] = string(f.Data)
+		names = append(names, f.Name)
 		manifests = append(manifests, inventory.File{Path: f.Name, Text: string(f.Data)})
 	}
 	var out strings.Builder

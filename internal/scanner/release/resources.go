@@ -111,7 +111,8 @@ func (s *search) findKustomizeReleases(name string) {
 // findFleetReleases adds the release of a fleet.yaml, once for each of its target customizations.
 func (s *search) findFleetReleases(name string) {
 	n, err := s.readMap(name)
-	folder, targets := path.Dir(name), n.Get("targetCustomizations").ItemsOrNil()
+	folder := path.Dir(name)
+	targets := n.Get("targetCustomizations").ItemsOrNil()
 	text, _ := s.Read(name)
 	if err != nil { // The chart is in the same folder by default.
 		s.noteSkipped(newGap(configfile.Location{File: name}, "%v", err), s.mayInstallKafka("chart: "+folder+"\n"+text))

@@ -64,13 +64,15 @@ func commandsOf(file, text string) (commands [][]*yamltree.Node) {
 		line = regex.Cached(`\$\([^()]*\)`).ReplaceAllLiteralString(line, unknownValue)
 		for word := range strings.FieldsSeq(strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line))) {
 			if slices.Contains([]string{";", "|", "||", "&&"}, word) {
-				commands, words = append(commands, words), nil
+				commands = append(commands, words)
+				words = nil
 			} else if len(words) > 0 || !slices.Contains([]string{"if", "!", "then", "else", "do", "sudo", "exec", "time"}, word) {
 				words = append(words, scalarAt(configfile.Location{File: file, Line: i + 1}, word))
 			}
 		}
 		if !continues {
-			commands, words = append(commands, words), nil
+			commands = append(commands, words)
+			words = nil
 		}
 	}
 	return commands
@@ -138,7 +140,8 @@ func (s *search) expandCommand(c *helmCommand) (all []*helmCommand) {
 	for _, file := range c.valuesOf("-f", "--values") {
 		for _, bound := range s.findBindings(withoutFolderVariable(file.Text), func(name string) string { return s.fromScript(c.File, name) }) {
 			variant := *c
-			variant.flags, variant.names = bound.expander().ExpandTree(c.flags), slices.Concat(c.names, bound.names)
+			variant.flags = bound.expander().ExpandTree(c.flags)
+			variant.names = slices.Concat(c.names, bound.names)
 			all = append(all, s.expandCommand(&variant)...)
 		}
 		if len(all) > 0 {

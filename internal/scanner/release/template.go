@@ -114,7 +114,9 @@ func findSupplied(n *yamltree.Node, key string, isSupplied func(n *yamltree.Node
 // withSupplied returns moved, which is a copy of n, with the values that the environment has supplied.
 func withSupplied(n, moved *yamltree.Node, supplied map[*yamltree.Node]*yamltree.Node) *yamltree.Node {
 	if source := supplied[n]; source != nil && n.Kind == yamltree.Scalar {
-		moved.Position, moved.IsBlock = source.Position, source.IsBlock // The template decides whether it is quoted.
+		// The template decides whether it is quoted.
+		moved.Position = source.Position
+		moved.IsBlock = source.IsBlock
 	} else if source != nil || n == nil {
 		return source
 	}

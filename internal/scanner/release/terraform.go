@@ -59,8 +59,11 @@ func (s *search) readDefaults(module string) scope {
 }
 
 func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaults scope) {
-	named, at := defaults.attributesOf(block.Body), configfile.Location{File: block.TypeRange.Filename, Line: block.TypeRange.Start.Line}
-	n, folder, chart := scope{}.attributesOf(block.Body), path.Dir(at.File), named.Get("chart").TrimmedText()
+	named := defaults.attributesOf(block.Body)
+	at := configfile.Location{File: block.TypeRange.Filename, Line: block.TypeRange.Start.Line}
+	n := scope{}.attributesOf(block.Body)
+	folder := path.Dir(at.File)
+	chart := named.Get("chart").TrimmedText()
 	if n.Get("count").HasText("0") {
 		return
 	}
@@ -142,7 +145,8 @@ func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
 			return s.nodeOf(e.Args[0])
 		}
 		if len(e.Args) > 0 && (e.Name == "file" || e.Name == "templatefile") {
-			n.Text, n.Annotation = s.nodeOf(e.Args[0]).Text, fileName{}
+			n.Text = s.nodeOf(e.Args[0]).Text
+			n.Annotation = fileName{}
 		}
 	default:
 		s.convertCollection(e, n)
@@ -154,12 +158,14 @@ func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
 func (s scope) convertCollection(e hclsyntax.Expression, n *yamltree.Node) {
 	switch e := e.(type) {
 	case *hclsyntax.TupleConsExpr:
-		n.Kind, n.Text = yamltree.List, ""
+		n.Kind = yamltree.List
+		n.Text = ""
 		for _, item := range e.Exprs {
 			n.Items = append(n.Items, s.nodeOf(item))
 		}
 	case *hclsyntax.ObjectConsExpr:
-		n.Kind, n.Text = yamltree.Map, ""
+		n.Kind = yamltree.Map
+		n.Text = ""
 		for _, item := range e.Items {
 			key := s.nodeOf(item.KeyExpr)
 			if wrapper, ok := item.KeyExpr.(*hclsyntax.ObjectConsKeyExpr); ok {

@@ -30,7 +30,9 @@ const (
 
 func (s *search) findVariants() {
 	charts := slices.DeleteFunc(slices.Clone(s.chartList), func(c *chart) bool { return c.metadata.Get("type").HasText("library") })
-	variants, loose, hasSections := map[*chart][]string{}, map[string][]string{}, map[string]bool{}
+	variants := map[*chart][]string{}
+	loose := map[string][]string{}
+	hasSections := map[string]bool{}
 	for _, name := range s.names {
 		values := s.readCandidate(name)
 		if values == nil {
@@ -131,7 +133,8 @@ func (s *search) addVariant(c *chart, folder string, files []string, hasSections
 	b := s.newBuilder(helmTool, configfile.Location{File: entry}, strings.Trim(path.Base(folder), "./"), "")
 	b.Base = folder
 	if c != nil {
-		b.Chart, b.Name = folder, c.name
+		b.Chart = folder
+		b.Name = c.name
 	}
 	for _, name := range files {
 		if values, err := s.readMap(name); err == nil && hasSections[name] {
@@ -204,7 +207,8 @@ func (s *search) ownersOf(name string, values *yamltree.Node, charts []*chart) (
 	for _, c := range charts {
 		switch rank := c.rankAsOwner(name, values); slices.Compare(rank, best) {
 		case 1:
-			owners, best = []*chart{c}, rank
+			owners = []*chart{c}
+			best = rank
 		case 0:
 			if rank != nil {
 				owners = append(owners, c)
@@ -269,7 +273,8 @@ func (c *chart) sectionIn(values *yamltree.Node) string {
 // rankAsOwner returns how well a file outside the chart fits it, or nil if it does not. A higher rank is better.
 func (c *chart) rankAsOwner(name string, values *yamltree.Node) []int {
 	const percent = 100
-	share, nearness := c.shareOfKeys(values), clue.Nearness(name, c.folder)
+	share := c.shareOfKeys(values)
+	nearness := clue.Nearness(name, c.folder)
 	if c.isDependency {
 		return nil
 	}
@@ -299,9 +304,12 @@ func (c *chart) hasDependency(key string) bool {
 
 // shareOfKeys returns the share of the keys on the first two levels of values that the chart has.
 func (c *chart) shareOfKeys(values *yamltree.Node) float64 {
-	known, total, own := 0, 0, c.values.Keys()
+	known := 0
+	total := 0
+	own := c.values.Keys()
 	for _, e := range values.Entries {
-		keys, defaults := e.Value.Keys(), c.values.Get(e.Key).Keys()
+		keys := e.Value.Keys()
+		defaults := c.values.Get(e.Key).Keys()
 		total += 1 + len(keys)
 		switch isKnown := slices.Contains(own, e.Key); {
 		case c.hasDependency(e.Key), isKnown && len(defaults) == 0:

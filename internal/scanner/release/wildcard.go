@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file infers the values of placeholders from the files that exist. If a release has the values file
@@ -38,11 +38,13 @@ func (b binding) isForProduction() bool { return slices.ContainsFunc(b.names, st
 // findBindings returns a binding for each values file that a path with placeholders can name. resolve returns the
 // file that a path without placeholders names.
 func (s *search) findBindings(written string, resolve func(written string) string) (all []binding) {
-	placeholder, tail := regex.Cached(placeholderPattern), written
+	placeholder := regex.Cached(placeholderPattern)
+	tail := written
 	if strings.HasPrefix(tail, "$") && !strings.HasPrefix(tail, "${") { // Argo CD's reference to another source.
 		_, tail, _ = strings.Cut(tail, "/")
 	}
-	keys, literals := placeholder.FindAllString(tail, -1), placeholder.Split(strings.TrimLeft(path.Clean(tail), "./"), -1)
+	keys := placeholder.FindAllString(tail, -1)
+	literals := placeholder.Split(strings.TrimLeft(path.Clean(tail), "./"), -1)
 	if len(keys) == 0 || len(keys) != len(literals)-1 || !isYAML(tail) {
 		return nil
 	}
@@ -59,7 +61,8 @@ func (s *search) findBindings(written string, resolve func(written string) strin
 			b.values[strings.ReplaceAll(key, " ", "")] = b.names[i]
 		}
 		if values, _ := s.readMap(name); resolve(b.expander().ExpandText(written)) == name && !s.isChartFile(name) && !isResource(values) {
-			all, s.matchCount = append(all, b), s.matchCount+1
+			all = append(all, b)
+			s.matchCount++
 		}
 	}
 	return all

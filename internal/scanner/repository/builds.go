@@ -32,7 +32,8 @@ func (r *Repository) markTools(code []inventory.File) {
 	if len(dockerfiles) == 0 {
 		return
 	}
-	isProject, isCommand := map[string]bool{}, map[string]bool{}
+	isProject := map[string]bool{}
+	isCommand := map[string]bool{}
 	for _, f := range r.files {
 		isProject[path.Dir(f.Path)] = isProject[path.Dir(f.Path)] || dependency.IsFile(f.Path)
 	}
@@ -81,7 +82,8 @@ func (r *Repository) useOf(folder string, isGoCommand bool, dockerfiles []string
 // useInBuildFiles returns what the build files do with the program in a folder, given the pattern of its name.
 func (r *Repository) useInBuildFiles(folder string, isGoCommand bool, mention *regexp.Regexp) inventory.Use {
 	builds, ok := r.readBuildFiles()
-	use, buildsOthers := inventory.NotBuilt, !isGoCommand
+	use := inventory.NotBuilt
+	buildsOthers := !isGoCommand
 	for _, f := range builds {
 		for line := range strings.Lines(f.Text) {
 			line, _, _ = strings.Cut(line, "# ")
@@ -111,7 +113,8 @@ func (r *Repository) readBuildFiles() (files []inventory.File, ok bool) {
 		for _, name := range r.names {
 			if isBuildFile(name) && len(c.builds) <= maxBuildFiles {
 				text, err := r.read(name, configfile.MaxBytes)
-				c.builds, c.buildError = append(c.builds, inventory.File{Path: name, Text: string(text)}), cmp.Or(c.buildError, err)
+				c.builds = append(c.builds, inventory.File{Path: name, Text: string(text)})
+				c.buildError = cmp.Or(c.buildError, err)
 			}
 		}
 	}

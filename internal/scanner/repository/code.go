@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // maxCodeBytes limits the source code that is kept in memory.
@@ -54,7 +54,8 @@ func (sc *scanner) keepCode(ctx context.Context, f inventory.File) {
 		sc.noteUnread(ctx, f.Path, errors.New("the repository has too much source code; audit its folders one at a time"))
 		return
 	}
-	sc.code.sources, sc.code.bytes = append(sc.code.sources, f), sc.code.bytes+len(f.Text)
+	sc.code.sources = append(sc.code.sources, f)
+	sc.code.bytes += len(f.Text)
 }
 
 // withIncidentalFiles appends the source files that only mention Kafka.
@@ -73,11 +74,13 @@ func withIncidentalFiles(found, sources []inventory.File) []inventory.File {
 
 // resolveCode returns the source files that create a client or a topic, or mention Kafka.
 func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) ([]inventory.File, error) {
-	c, own := &r.code, map[string]string{}
+	c := &r.code
+	own := map[string]string{}
 	sources := slices.Clone(c.sources)
 	for i := range sources {
 		if text, isEdited := edits[sources[i].Path]; isEdited {
-			sources[i].Text, own[sources[i].Path] = textfile.Decode([]byte(text)), text
+			sources[i].Text = textfile.Decode([]byte(text))
+			own[sources[i].Path] = text
 		}
 	}
 	if c.isRead && maps.Equal(own, c.edits) {
@@ -92,6 +95,8 @@ func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) (
 	found, err := c.reader.Read(ctx, sources, roots)
 	found = withIncidentalFiles(found, sources)
 	r.markTools(found)
-	c.isRead, c.edits, c.found = err == nil, own, found
+	c.isRead = err == nil
+	c.edits = own
+	c.found = found
 	return found, err
 }

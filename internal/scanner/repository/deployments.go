@@ -9,13 +9,13 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
-	"github.com/kafkasim/kafkasim/internal/scanner/release"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // This file is the first stage of Resolve. It replaces the inputs of Kustomize and Helm with their output.
@@ -64,7 +64,8 @@ func (r *Repository) resolveDeployments(ctx context.Context, files []inventory.F
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.onDisk == nil {
-		c.onDisk, c.kustomizations = release.NewFileSet(r.names, r.load), map[inputText]parsedKustomization{}
+		c.onDisk = release.NewFileSet(r.names, r.load)
+		c.kustomizations = map[inputText]parsedKustomization{}
 		context.AfterFunc(ctx, c.stopRenderer) // Until then, later calls reuse the processes.
 	}
 	texts := map[string]string{}
@@ -123,7 +124,8 @@ func (r *result) add(f inventory.File, onDisk []inventory.File) {
 	if f.Text == "" && len(f.RemoteCharts) == 0 {
 		return
 	}
-	entry, variant := f.Rendering.Entry, 1
+	entry := f.Rendering.Entry
+	variant := 1
 	for _, other := range r.files {
 		if other.Rendering.Entry == entry {
 			variant++
@@ -162,7 +164,8 @@ func (s *resolution) parse(f inventory.File) []*yamltree.Node {
 	for _, n := range documents {
 		n.UpdatePositions(func(p *yamltree.Position) {
 			at := f.Rendering.Origin(p.Line)
-			p.File, p.Line = at.File, at.Line
+			p.File = at.File
+			p.Line = at.Line
 		})
 	}
 	return documents

@@ -243,7 +243,8 @@ func TestDefaultOfAnArchivedSubchartPointsAtTheUsersValues(t *testing.T) {
 	t.Parallel()
 	var archive bytes.Buffer
 	compressed := gzip.NewWriter(&archive)
-	w, files := tar.NewWriter(compressed), loadDeployment(t, "own-chart", nil).files
+	w := tar.NewWriter(compressed)
+	files := loadDeployment(t, "own-chart", nil).files
 	for _, name := range []string{"chart/Chart.yaml", "chart/values.yaml", "chart/templates/all.yaml"} {
 		err := w.WriteHeader(&tar.Header{Name: name, Size: int64(len(files[name]))})
 		if _, writeErr := w.Write([]byte(files[name])); errors.Join(err, writeErr) != nil {

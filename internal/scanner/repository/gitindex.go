@@ -20,16 +20,21 @@ func parseGitIndex(index []byte) (paths trackedPaths) {
 	if len(index) < headerBytes || !bytes.HasPrefix(index, []byte("DIRC")) {
 		return nil
 	}
-	version, count := binary.BigEndian.Uint32(index[4:]), binary.BigEndian.Uint32(index[8:])
-	rest, previous, totalBytes := index[headerBytes:], "", 0
+	version := binary.BigEndian.Uint32(index[4:])
+	count := binary.BigEndian.Uint32(index[8:])
+	rest := index[headerBytes:]
+	previous := ""
+	totalBytes := 0
 	for ; count > 0 && len(rest) > flagsOffset+2*flagsBytes && totalBytes < maxIndexBytes; count-- {
-		start, prefix := flagsOffset+flagsBytes, ""
+		start := flagsOffset + flagsBytes
+		prefix := ""
 		if binary.BigEndian.Uint16(rest[flagsOffset:])&extendedFlag != 0 {
 			start += flagsBytes
 		}
 		if version == compressedVersion {
 			removed, length := readGitOffset(rest[start:])
-			start, prefix = start+length, previous[:max(0, len(previous)-removed)]
+			start += length
+			prefix = previous[:max(0, len(previous)-removed)]
 		}
 		suffix, _, found := bytes.Cut(rest[start:], []byte{0})
 		if !found || prefix+string(suffix) < previous {
@@ -39,8 +44,10 @@ func parseGitIndex(index []byte) (paths trackedPaths) {
 		if version != compressedVersion {
 			end = (end + alignment - 1) / alignment * alignment
 		}
-		previous, rest = prefix+string(suffix), rest[min(end, len(rest)):]
-		paths, totalBytes = append(paths, previous), totalBytes+len(previous)
+		previous = prefix + string(suffix)
+		rest = rest[min(end, len(rest)):]
+		paths = append(paths, previous)
+		totalBytes += len(previous)
 	}
 	return paths
 }

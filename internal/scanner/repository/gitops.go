@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // This file finds the folders that a Flux Kustomization or an Argo CD Application builds with Kustomize.
@@ -45,7 +45,8 @@ func (b build) hasSameOutput(other build) bool {
 }
 
 func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
-	spec, group := n.Get("spec"), path.Dir(n.Get("apiVersion").TrimmedText())
+	spec := n.Get("spec")
+	group := path.Dir(n.Get("apiVersion").TrimmedText())
 	newBuild := func(source, fields *yamltree.Node, keys ...string) build {
 		b := build{folder: s.FromRoot(n.File, source.Get("path").TrimmedText()), entry: n.File}
 		b.names = slices.DeleteFunc([]string{

@@ -41,7 +41,8 @@ func (s *resolution) newExecutor(ctx context.Context) release.Executor {
 func (s *resolution) addFiles(job *render.Job, names []string) (hasNew bool) {
 	for _, name := range names {
 		if text, err := s.Read(name); err == nil && !slices.ContainsFunc(job.Files, func(f render.File) bool { return f.Path == name }) {
-			job.Files, hasNew = append(job.Files, render.File{Path: name, Text: text}), true
+			job.Files = append(job.Files, render.File{Path: name, Text: text})
+			hasNew = true
 		}
 	}
 	return hasNew

@@ -24,7 +24,8 @@ func (r *Repository) markInstallers(files []inventory.File) {
 	if !ok {
 		return
 	}
-	all, isGitOps := installerIndex{byPath: map[string][]inventory.Installer{}}, map[string]bool{}
+	all := installerIndex{byPath: map[string][]inventory.Installer{}}
+	isGitOps := map[string]bool{}
 	for _, f := range builds {
 		all.add(f.Path, pathsInBuildFile(f))
 	}

@@ -58,13 +58,15 @@ func (s *resolution) buildKustomizations(ctx context.Context, nested []inventory
 		if len(p.used.files) > maxUnprunedFiles {
 			p.used = p.related
 		}
-		builds, jobs = append(builds, p), append(jobs, p.job())
+		builds = append(builds, p)
+		jobs = append(jobs, p.job())
 	}
 	outputs, err := s.renderer.Render(ctx, jobs)
 	isRetried := false
 	for i, out := range outputs {
 		if b := &builds[i]; out.IsFailed && b.used != b.related {
-			b.used, isRetried = b.related, true
+			b.used = b.related
+			isRetried = true
 			jobs[i] = b.job()
 		}
 	}
@@ -148,10 +150,14 @@ func (in *buildInputs) addKustomization(name string) {
 	in.isSeen[name] = true
 	text, _ := in.Read(name) // readKustomization returns the error.
 	k := in.readKustomization(name)
-	own, before, charts, patches := render.File{Path: name, Text: text}, in.concernsKafka, in.kafkaCharts, len(in.patches)
+	own := render.File{Path: name, Text: text}
+	before := in.concernsKafka
+	charts := in.kafkaCharts
+	patches := len(in.patches)
 	in.concernsKafka = false
 	if k.err != nil { // Its references are guesses, so only those that exist count.
-		in.omitted, in.hasInvalidFile = append(in.omitted, omission{own.Locate(0), "not built: " + k.err.Error(), ifDurability}), true
+		in.omitted = append(in.omitted, omission{own.Locate(0), "not built: " + k.err.Error(), ifDurability})
+		in.hasInvalidFile = true
 		k.References = slices.DeleteFunc(slices.Clone(k.References), func(r render.Reference) bool {
 			return !in.Exists(r.Resolve(path.Dir(name))) && in.kustomizationIn(r.Resolve(path.Dir(name))) == ""
 		})
@@ -159,7 +165,8 @@ func (in *buildInputs) addKustomization(name string) {
 	in.addReferences(own, path.Dir(name), k.References)
 	in.addHelmCharts(own, k.Kustomization, charts, patches)
 	isUnknown := k.err != nil && text == ""
-	in.isUnrelated[name], in.concernsKafka = !in.concernsKafka && !k.IsComponent && !isUnknown, in.concernsKafka || before
+	in.isUnrelated[name] = !in.concernsKafka && !k.IsComponent && !isUnknown
+	in.concernsKafka = in.concernsKafka || before
 }
 
 // addReferences adds the files that a kustomization in a folder names, and then the kustomization itself.
@@ -183,13 +190,15 @@ func (in *buildInputs) addReferences(own render.File, folder string, references 
 		case render.IsPlugin(reference, text):
 			in.omitted = append(in.omitted, omitPlugin(own.Locate(reference.Line), f))
 		case !in.isSeen[target]:
-			in.isSeen[target], in.files = true, append(in.files, f)
+			in.isSeen[target] = true
+			in.files = append(in.files, f)
 			if reference.Role != render.Resource {
 				in.patches = append(in.patches, f)
 			}
 		}
 	}
-	in.files, in.patches = append(in.files, own), append(in.patches, own)
+	in.files = append(in.files, own)
+	in.patches = append(in.patches, own)
 	in.concernsKafka = in.concernsKafka || clue.ConcernsKafka(own.Path+own.Text)
 }
 
@@ -199,7 +208,8 @@ func (s *resolution) findUnrelatedBranches(in *buildInputs) map[string]bool {
 	if slices.ContainsFunc(in.patches, setsAcks) { // Such a patch may make any workload a producer.
 		return nil
 	}
-	isBranch, isBase := map[string]bool{}, map[string]bool{}
+	isBranch := map[string]bool{}
+	isBase := map[string]bool{}
 	for _, f := range in.files {
 		if f.Origins != nil || !render.IsKustomization(f.Path) || in.isUnrelated[f.Path] {
 			continue
@@ -246,7 +256,8 @@ func hasOnlyAlertRules(f render.File) bool {
 // findBase returns the folder that a build shares with its other variants. That is the folder outside its own
 // whose file is most likely to define Kafka.
 func findBase(folder string, files []render.File) string {
-	base, best := folder, 0
+	base := folder
+	best := 0
 	for _, f := range files {
 		if f.Origins != nil || folder == "." || strings.HasPrefix(f.Path, folder+"/") || render.IsKustomization(f.Path) {
 			continue
@@ -258,7 +269,8 @@ func findBase(folder string, files []render.File) string {
 			}
 		}
 		if rank > best {
-			base, best = path.Dir(f.Path), rank
+			base = path.Dir(f.Path)
+			best = rank
 		}
 	}
 	return base

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
 // This file reports the parts of builds and releases that are skipped. Each gets a note. The note prevents a pass
@@ -79,13 +79,15 @@ func omitPlugin(at configfile.Location, plugin render.File) omission {
 // rendered as releases of their own. charts and patches are the counts from before the kustomization was added.
 func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, charts, patches int) {
 	for _, c := range k.HelmCharts {
-		folder, text := path.Dir(own.Path), c.Name+"\n"+c.InlineValues
+		folder := path.Dir(own.Path)
+		text := c.Name + "\n" + c.InlineValues
 		files := slices.Clone(in.Below(path.Join(folder, "charts", c.Name)))
 		for _, name := range c.ValuesFiles {
 			files = append(files, path.Join(folder, name))
 		}
 		if !isAccessory(c.Name) && (clue.ConcernsKafka(text) || slices.ContainsFunc(files, in.mentionsKafka)) {
-			in.kafkaCharts, in.concernsKafka = in.kafkaCharts+1, true
+			in.kafkaCharts++
+			in.concernsKafka = true
 		}
 	}
 	if in.kafkaCharts == charts || !k.HasPatches {
@@ -212,7 +214,8 @@ func condense(notes []inventory.Note) (condensed []inventory.Note) {
 			n.Text += fmt.Sprintf(" (the first of %d skipped parts)", len(group))
 		}
 		if n.IsUnread && !n.AffectsDurability {
-			n.Text, n.IsUnread = n.Text+"; the files suggest no effect on brokers, topics or durability settings", false
+			n.Text += "; the files suggest no effect on brokers, topics or durability settings"
+			n.IsUnread = false
 		}
 		condensed = append(condensed, n)
 	}
@@ -226,7 +229,8 @@ func (s *resolution) notePostRenderers(releases []release.Release, manifests []i
 			continue
 		}
 		for _, n := range s.parse(f) {
-			patches, at := n.Get("spec", "postRenderers"), configfile.LocationOf(n)
+			patches := n.Get("spec", "postRenderers")
+			at := configfile.LocationOf(n)
 			if len(patches.ItemsOrNil()) > 0 && slices.ContainsFunc(releases, func(rel release.Release) bool { return rel.Location == at }) {
 				text := render.GenerateFile("", selectFields(n.Get("spec"), []string{"postRenderers"})).Text
 				r.note(configfile.LocationOf(patches), mayPatchDurability(strings.ReplaceAll(text, `":`, ":")), "not applied: the postRenderers of the release")

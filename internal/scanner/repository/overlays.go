@@ -60,7 +60,8 @@ func (c *buildSelection) addEach(names iter.Seq2[int, string], isWanted func(nam
 
 func (c *buildSelection) add(b build) {
 	in := c.collectInputs(b, nil)
-	c.builds, c.isBuilt[b.folder] = append(c.builds, selectedBuild{b, in}), true
+	c.builds = append(c.builds, selectedBuild{b, in})
+	c.isBuilt[b.folder] = true
 	for _, f := range in.patches {
 		c.usedBy[f.Path] = append(c.usedBy[f.Path], b.entry)
 	}
@@ -69,7 +70,8 @@ func (c *buildSelection) add(b build) {
 // isDeployedToo reports whether a kustomization that others include is also deployed on its own. It is if it is an
 // environment beside one that builds on it, or if production would otherwise not be audited.
 func (c *buildSelection) isDeployedToo(name string) bool {
-	own, users := c.stageOf(name), c.usedBy[name]
+	own := c.stageOf(name)
+	users := c.usedBy[name]
 	isBeside := func(a, b string) bool { return path.Dir(path.Dir(a)) == path.Dir(path.Dir(b)) }
 	switch {
 	case own.Name != "" && slices.ContainsFunc(users, func(user string) bool {

@@ -43,7 +43,8 @@ func (s *resolution) renderCharts(ctx context.Context, releases []release.Releas
 	for i := range releases {
 		if releases[i].Chart != "" {
 			charts[i].job, charts[i].ownFiles = s.newHelmJob(&releases[i], &r)
-			jobs, entries = append(jobs, charts[i].job), append(entries, releases[i].Entry)
+			jobs = append(jobs, charts[i].job)
+			entries = append(entries, releases[i].Entry)
 		}
 	}
 	limitConfirmation(jobs, entries)
@@ -53,7 +54,8 @@ func (s *resolution) renderCharts(ctx context.Context, releases []release.Releas
 	}
 	for i := range releases {
 		if releases[i].Chart != "" {
-			charts[i].out, outputs = outputs[0], outputs[1:]
+			charts[i].out = outputs[0]
+			outputs = outputs[1:]
 		}
 		s.addRelease(&releases[i], charts[i], &r)
 	}
@@ -94,7 +96,9 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 	rendering := rel.Rendering
 	r.consumed = append(r.consumed, rel.Unused...)
 	f := inventory.File{Rendering: &rendering, RemoteCharts: rel.RemoteCharts}
-	job, chartFiles, out := c.job, c.ownFiles, c.out
+	job := c.job
+	chartFiles := c.ownFiles
+	out := c.out
 	if out != nil {
 		noteHelmFailures(rel, job.Files, out, r)
 		if out.IsFailed { // Its plain manifests are read as they are, and so are its values unless a remote chart has them.
@@ -143,7 +147,8 @@ func (s *resolution) newHelmJob(rel *release.Release, r *result) (job render.Job
 	job.Helm = &render.HelmJob{Chart: rel.Chart, Name: cmp.Or(rel.Name, "release"), Namespace: cmp.Or(rel.Namespace, "default")}
 	var folders []string
 	for _, link := range rel.LinkedCharts {
-		job.Helm.LinkedCharts, folders = append(job.Helm.LinkedCharts, render.LinkedChart(link)), append(folders, link.Folder)
+		job.Helm.LinkedCharts = append(job.Helm.LinkedCharts, render.LinkedChart(link))
+		folders = append(folders, link.Folder)
 	}
 	isSeen := map[string]bool{}
 	for _, folder := range append(folders, rel.Chart) {
@@ -161,14 +166,16 @@ func (s *resolution) newHelmJob(rel *release.Release, r *result) (job render.Job
 		}
 		for _, f := range files {
 			if !isSeen[f.Path] {
-				isSeen[f.Path], job.Files = true, append(job.Files, f)
+				isSeen[f.Path] = true
+				job.Files = append(job.Files, f)
 			}
 		}
 		chartFiles = append(chartFiles, own...)
 	}
 	for i, layer := range rel.Layers {
 		values := render.GenerateFile(fmt.Sprintf("/(values %d)", i), layer.Values)
-		job.Files, job.Helm.Values = append(job.Files, values), append(job.Helm.Values, values.Path)
+		job.Files = append(job.Files, values)
+		job.Helm.Values = append(job.Helm.Values, values.Path)
 	}
 	return job, chartFiles
 }
@@ -194,7 +201,8 @@ func (s *resolution) listChart(folder string) (own []string, data []dataFile) {
 			own = append(own, name)
 		case first == "charts" && depth == 2 && path.Base(name) == "Chart.yaml":
 			subOwn, subData := s.listChart(path.Dir(name))
-			own, data = append(own, subOwn...), append(data, subData...)
+			own = append(own, subOwn...)
+			data = append(data, subData...)
 		case slices.Contains([]string{"Chart.yaml", "requirements.yaml", "values.yaml", "values.schema.json", "templates", "crds"}, first):
 			own = append(own, name)
 			if text, _ := s.Read(name); first == "templates" && strings.Contains(text, ".Files") { // The caller reports the error.

@@ -140,7 +140,8 @@ func (sc *scanner) scanFolder(ctx context.Context, folder string, siblings []fs.
 	}
 	git = sc.enter(folder, entries, git)
 	for _, e := range entries {
-		name, isLink := path.Join(folder, e.Name()), e.Type()&fs.ModeSymlink != 0
+		name := path.Join(folder, e.Name())
+		isLink := e.Type()&fs.ModeSymlink != 0
 		below := git
 		below.isIgnored = git.isIgnored || isIgnored(git.rules, name, e.IsDir())
 		switch {
@@ -187,7 +188,8 @@ func (sc *scanner) addNamedFile(name string) error {
 	if sc.seen[name] {
 		return nil
 	}
-	sc.seen[name], sc.names = true, append(sc.names, name)
+	sc.seen[name] = true
+	sc.names = append(sc.names, name)
 	source, err := sc.read(name, sizeLimit(name))
 	f := (inventory.File{Path: name, Text: textfile.Decode(source), IsNamed: true})
 	if err == nil && isCode(name) {
@@ -216,7 +218,8 @@ func (sc *scanner) addFile(ctx context.Context, name string, isInGivenFolder boo
 
 // readPending reads the queued files in parallel, each with its own scanner, and keeps the results in order.
 func (sc *scanner) readPending(ctx context.Context) {
-	listed, results := sc.pending, make([]Repository, len(sc.pending))
+	listed := sc.pending
+	results := make([]Repository, len(sc.pending))
 	sc.pending = nil
 	_ = parallel.ForUntilDone(ctx, len(listed), func(i int) { // Scan returns the error of ctx.
 		results[i].read = sc.read

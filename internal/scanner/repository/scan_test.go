@@ -117,7 +117,8 @@ func TestScanKeepsLittleOfFilesThatOnlyMentionKafka(t *testing.T) {
 		"connector.json":    "{" + entries + `"connector.class": "FileStreamSource"}`,
 		"data/weather.csv":  "time,degrees\n0,12\n", "data/traffic.csv": "time,value\n0,12\n", "day.csv": "time,value\n0,12\n",
 	}))
-	got, want := slices.Sorted(maps.Keys(kept)), []string{"connector.json", "data/traffic.csv", "day.csv", "package-lock.json"}
+	got := slices.Sorted(maps.Keys(kept))
+	want := []string{"connector.json", "data/traffic.csv", "day.csv", "package-lock.json"}
 	if !slices.Equal(got, want) {
 		t.Errorf("kept %v, want %v", got, want)
 	}
@@ -148,7 +149,8 @@ func TestGitignoreDoesNotHideTrackedFiles(t *testing.T) {
 		})
 		for _, args := range [][]string{{"init"}, {"add", "--force", long}, {"add", "--force", "--intent-to-add", "prod.env"}, {"update-index", "--index-version", version}} {
 			git := exec.CommandContext(t.Context(), "git", args...)
-			git.Dir, git.Env = root, []string{"GIT_CONFIG_NOSYSTEM=1"}
+			git.Dir = root
+			git.Env = []string{"GIT_CONFIG_NOSYSTEM=1"}
 			if output, err := git.CombinedOutput(); err != nil {
 				t.Fatalf("git %v: %v: %s", args, err, output)
 			}
@@ -216,7 +218,8 @@ func TestScanKeepsFilesOfOtherTypesOnlyForTheirSettings(t *testing.T) {
 		"Dockerfile": "ENV KAFKA_ACKS=0", "beans.xml": `<entry key="acks" value="0"/>`, "Makefile": "run:\n\tstart kafka", "README.md": weakProducer,
 		"tool.bin": "\x00" + weakProducer, "audit.json": "{\n  \"verdict\": \"fail\", \"kafka\": \"acks=0\"}",
 	}))
-	got, want := slices.Sorted(maps.Keys(kept)), []string{"Dockerfile", "beans.xml"}
+	got := slices.Sorted(maps.Keys(kept))
+	want := []string{"Dockerfile", "beans.xml"}
 	if !slices.Equal(got, want) || len(notes) > 0 {
 		t.Errorf("kept %v with the notes %v, want %v", got, notes, want)
 	}

@@ -78,7 +78,8 @@ func (e *evaluator) isTaken(arm *syntax.Node, f *frame) (isTaken, isKnown bool) 
 // labelsOf returns the placeholder that a decision tests, and the literals that select each arm. If the test is
 // negated, all other values do. The placeholder is empty for any other decision.
 func (e *evaluator) labelsOf(d *syntax.Decision, f *frame) (variable text, labels map[*syntax.Node][]string, isNegated bool) {
-	subject, labels := e.evaluate(d.Test, f), map[*syntax.Node][]string{}
+	subject := e.evaluate(d.Test, f)
+	labels = map[*syntax.Node][]string{}
 	if !d.IsSwitch {
 		left, right := operandsOf(d.Test)
 		constant := e.evaluate(right, f)
@@ -89,7 +90,8 @@ func (e *evaluator) labelsOf(d *syntax.Decision, f *frame) (variable text, label
 		if constant.isUnknown || len(constant.texts) != 1 || strings.Contains(constant.only(), "${") {
 			return text{}, nil, false
 		}
-		labels[d.Arms[0]], isNegated = []string{strings.ToLower(constant.only())}, strings.HasPrefix(d.Test.Text, "!")
+		labels[d.Arms[0]] = []string{strings.ToLower(constant.only())}
+		isNegated = strings.HasPrefix(d.Test.Text, "!")
 	} else if len(d.Labels) < len(d.Arms) {
 		return text{}, nil, false
 	}
@@ -126,7 +128,8 @@ func (e *evaluator) comparisons() (groups [][]comparison) {
 		}
 		i := slices.IndexFunc(groups, func(group []comparison) bool { return group[0].variable.value == variable.value })
 		if i < 0 {
-			i, groups = len(groups), append(groups, []comparison{{variable, otherLiteral}})
+			i = len(groups)
+			groups = append(groups, []comparison{{variable, otherLiteral}})
 		}
 		for _, arm := range test.node.Decision.Arms {
 			for _, label := range labels[arm] {
@@ -162,7 +165,8 @@ func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaco
 			cases = append(cases, c)
 		}
 		if slices.ContainsFunc(cases, func(c inventory.CodeCase) bool { return !slices.Equal(c.Setting.Values, setting.Values) }) {
-			setting.Variable, setting.Cases = configfile.Property{Value: group[0].variable.value, Location: locationOf(group[0].variable.node)}, cases
+			setting.Variable = configfile.Property{Value: group[0].variable.value, Location: locationOf(group[0].variable.node)}
+			setting.Cases = cases
 			return
 		}
 	}
@@ -190,7 +194,8 @@ func (v value) withCoveredBranches(key string, arm, use *syntax.Node) value {
 		}
 		v.bindings = slices.Clone(v.bindings)
 		first := &v.bindings[indexIn(arm.Decision.Arms[0])]
-		first.branch, first.isConditional = arm.Branch, !use.IsInBranch(arm.Branch)
+		first.branch = arm.Branch
+		first.isConditional = !use.IsInBranch(arm.Branch)
 	}
 	return v
 }

@@ -133,7 +133,8 @@ func (e *evaluator) arguments(call *syntax.Node, parameters string, f *frame) (v
 
 // libraryCall evaluates the functions of client libraries and frameworks that build a configuration.
 func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool) {
-	name, qualifier := n.Name(), n.Receiver().Name()
+	name := n.Name()
+	qualifier := n.Receiver().Name()
 	isOption := qualifier == "kgo" && slices.ContainsFunc(n.File.Imports, func(line string) bool { return strings.Contains(line, "franz-go") })
 	switch {
 	case isOption && len(n.Items) == 0 && strings.Contains(name, "Ack"):
@@ -168,7 +169,8 @@ func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
 	if n.Name() == "Field" { // pydantic
 		arguments = e.arguments(n, "default", f).bindings
 	}
-	key, fallback := e.find(arguments, "key name varname env alias validationalias"), e.find(arguments, "default defaultvalue fallback").value
+	key := e.find(arguments, "key name varname env alias validationalias")
+	fallback := e.find(arguments, "default defaultvalue fallback").value
 	if n.Name() == "Field" && key.node == nil {
 		return fallback, true
 	}
@@ -200,7 +202,8 @@ func (e *evaluator) viperDefault(key string, use *syntax.Node) value {
 
 // standardCall evaluates a call of a function that the project does not define.
 func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
-	name, receiver := normalize(n.Name()), n.Receiver()
+	name := normalize(n.Name())
+	receiver := n.Receiver()
 	isStatic := receiver == nil || receiver.Kind == syntax.Name && matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text)
 	if change, isSetter := e.setter(n, f); isSetter && (receiver != nil || n.Right != nil) {
 		return e.evaluate(receiver, f).merge(change)
@@ -351,7 +354,8 @@ func (e *evaluator) choiceChanges(n *syntax.Node, f *frame) value {
 	if len(n.Items) != 2 || n.Items[1].Decision == nil {
 		return e.blockChanges(n, f).conditional()
 	}
-	first, second := e.blockChanges(n.Items[0], f), e.blockChanges(n.Items[1], f)
+	first := e.blockChanges(n.Items[0], f)
+	second := e.blockChanges(n.Items[1], f)
 	if first.isEmpty() || second.isEmpty() {
 		return first.merge(second).conditional()
 	}
@@ -368,7 +372,8 @@ func (e *evaluator) endpoint(call *syntax.Node) (v value) {
 	}
 	uri := e.mergeAll(call.Items[:min(1, len(call.Items))], nil).only()
 	if uri == "" && len(call.Items) > 0 { // Only the start of the URI may be known.
-		uri, v = firstOperand(call.Items[0]).Text+"${unknown}", unknown()
+		uri = firstOperand(call.Items[0]).Text + "${unknown}"
+		v = unknown()
 	}
 	rest, isKafka := strings.CutPrefix(strings.NewReplacer("{{", "${", "}}", "}", "?", "&").Replace(uri), "kafka:")
 	if !isKafka {

@@ -187,7 +187,8 @@ func (s *search) keysOf(l *library, scope kafkaconfig.SettingScope) []settingKey
 		}
 		for rule := range strings.FieldsSeq(l.keys) {
 			if parts := strings.Split(rule+"=", "="); parts[1] == k.name {
-				k.keys, k.value = k.keys+" "+normalize(parts[0]), parts[2]
+				k.keys = k.keys + " " + normalize(parts[0])
+				k.value = parts[2]
 			}
 		}
 		if name != "security.protocol" { // It usually depends on the deployment, and does not affect a finding.
@@ -278,7 +279,8 @@ func (s *search) finish() {
 			continue
 		}
 		if c.Scope == producerScope && c.traits&needsSend != 0 && !c.isUsed && !c.hasAcks() {
-			c.Scope, c.Settings = 0, nil
+			c.Scope = 0
+			c.Settings = nil
 		}
 		if c.traits&wrapper != 0 && !c.isProbe {
 			s.completeWrapper(c)
@@ -297,7 +299,11 @@ func (s *search) inheritFactory(c *client) bool {
 			continue
 		}
 		if factory.project == c.project {
-			c.ID, c.Location, c.Settings, c.Source, c.IsImplicit = factory.ID, factory.Location, factory.Settings, factory.Source, false
+			c.ID = factory.ID
+			c.Location = factory.Location
+			c.Settings = factory.Settings
+			c.Source = factory.Source
+			c.IsImplicit = false
 			if len(c.Group) == 0 {
 				c.Group = factory.Group
 			}

@@ -48,7 +48,9 @@ func (e *evaluator) evaluate(n *syntax.Node, f *frame) value {
 	if e.steps > maxSteps || e.depth > maxDepth || !e.spend(1) {
 		return unknown()
 	}
-	e.values[expression{n, f}], e.isUsed[n] = value{}, true // A cycle adds nothing.
+	// A cycle adds nothing.
+	e.values[expression{n, f}] = value{}
+	e.isUsed[n] = true
 	e.depth++
 	v := e.compute(n, f)
 	e.depth--
@@ -102,7 +104,8 @@ func (e *evaluator) mergeAll(items []*syntax.Node, f *frame) (v value) {
 		v = v.merge(e.evaluate(item, f))
 	}
 	v.isList = v.isList || len(items) > 1
-	key, entry := v.last("name configname"), v.last("value configvalue")
+	key := v.last("name configname")
+	entry := v.last("value configvalue")
 	if key.node != nil && entry.node != nil && len(v.bindings) == 2 {
 		return e.entry(key.node, entry.node, f) // {name: "min.insync.replicas", value: "2"}
 	}
@@ -248,7 +251,8 @@ func compile(pattern string) *regexp.Regexp { return regex.Cached(pattern) }
 
 // constant returns the value of a name that a language or a client library defines.
 func constant(n *syntax.Node) (v value, isConstant bool) {
-	name, qualifier := n.Name(), n.Receiver().Name()
+	name := n.Name()
+	qualifier := n.Receiver().Name()
 	switch {
 	case syntax.HasWord("true false True False", name) && qualifier == "":
 		return literal(strings.ToLower(name), n), true
@@ -317,7 +321,8 @@ func settingPath(n *syntax.Node, name string) string {
 
 // element returns the value of container[key].
 func (e *evaluator) element(container, key *syntax.Node, f *frame) value {
-	object, name := e.evaluate(container, f), e.evaluate(key, f).only()
+	object := e.evaluate(container, f)
+	name := e.evaluate(key, f).only()
 	if _, err := strconv.Atoi(name); err == nil && object.isList {
 		return object
 	}
@@ -369,7 +374,8 @@ func (e *evaluator) find(bindings []binding, keys string) (m match) {
 	for _, b := range bindings {
 		var next match
 		if b.key == "" {
-			m.isOverridable, m.hasEscaped = true, m.hasEscaped || b.isEscape
+			m.isOverridable = true
+			m.hasEscaped = m.hasEscaped || b.isEscape
 		} else if syntax.HasWord(keys, b.key) {
 			next = match{value: e.evaluate(b.node, b.frame), node: b.node}
 		} else if rest, isNested := strings.CutPrefix(keys, b.key); isNested && !strings.Contains(rest, " ") {

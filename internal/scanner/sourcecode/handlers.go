@@ -108,7 +108,8 @@ func annotationOf(function *syntax.Node, names string) *syntax.Node {
 
 // addEarlyChannel records a method of SmallRye that acknowledges its records first.
 func (s *search) addEarlyChannel(n *syntax.Node) {
-	incoming, strategy := annotationOf(n, "Incoming"), annotationOf(n, "Acknowledgment")
+	incoming := annotationOf(n, "Incoming")
+	strategy := annotationOf(n, "Acknowledgment")
 	if incoming == nil || strategy == nil || len(strategy.Items) != 1 || strategy.Items[0].Name() != "PRE_PROCESSING" {
 		return
 	}
@@ -121,7 +122,8 @@ func (s *search) addEarlyChannel(n *syntax.Node) {
 func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommit) {
 	clients, _ := s.clientsFor(handler.File, consumerScope)
 	if listener := annotationOf(handler, "KafkaListener"); listener != nil { // The framework commits when the listener returns.
-		clients, early.NeedsAutoCommit = slices.DeleteFunc(slices.Clone(s.clients), func(c *client) bool { return c.node != listener }), false
+		clients = slices.DeleteFunc(slices.Clone(s.clients), func(c *client) bool { return c.node != listener })
+		early.NeedsAutoCommit = false
 	}
 	i := slices.IndexFunc(clients, func(c *client) bool { return c.node.File == handler.File && c.node.Scope == handler.Scope })
 	if i >= 0 {
@@ -135,9 +137,12 @@ func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommi
 	}
 	c := *clients[0]
 	if c.project != s.projectOf(handler.File.Path) || slices.ContainsFunc(clients, func(other *client) bool { return !slices.Equal(other.Group, c.Group) }) {
-		c.Group, c.Topics = nil, nil
+		c.Group = nil
+		c.Topics = nil
 	}
-	c.homes, c.project, c.EarlyCommit = []*syntax.Node{handler}, s.projectOf(handler.File.Path), early
+	c.homes = []*syntax.Node{handler}
+	c.project = s.projectOf(handler.File.Path)
+	c.EarlyCommit = early
 	s.clients = append(s.clients, &c)
 }
 
@@ -173,7 +178,8 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 
 // pollLoop returns the loop of a function that repeats a poll, or nil. A loop over the result of one poll does not.
 func pollLoop(poll *syntax.Node) *syntax.Node {
-	loop, statement := poll.Loop, poll
+	loop := poll.Loop
+	statement := poll
 	for statement.Parent != nil && statement.Kind != syntax.Assign {
 		statement = statement.Parent
 	}
@@ -263,7 +269,8 @@ func (h *handler) add(kind stepKind, n *syntax.Node) {
 }
 
 func (h *handler) addCall(n *syntax.Node) {
-	name, getsRecord := n.Path(), h.lastUse > n.Left.Position
+	name := n.Path()
+	getsRecord := h.lastUse > n.Left.Position
 	isStatement := isDiscarded(n) || n.Prefix == "await" || n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err")
 	switch {
 	case matches(committing, name) || h.onlyCommits(n):
@@ -453,7 +460,8 @@ func (h *handler) isFinishedInTime(i int) bool {
 
 // spansPolls reports whether the batch to which a call adds outlives the poll of its records.
 func (h *handler) spansPolls(call *syntax.Node) bool {
-	hasThreshold, isEmptied := false, false
+	hasThreshold := false
+	isEmptied := false
 	for _, o := range call.File.Named[batchOf(call)] {
 		if o.Position < h.start.Position || o.Position > h.end {
 			continue

@@ -88,7 +88,8 @@ func (x *index) spend(steps int) bool {
 // tree returns the parsed file, or nil if it cannot be parsed.
 func (x *index) tree(s *source) *syntax.File {
 	if !s.isParsed {
-		s.isParsed, s.err = true, errTooMuchCode
+		s.isParsed = true
+		s.err = errTooMuchCode
 		if x.bytesLeft > 0 && x.parsedNodes < maxParsedNodes && x.spend(0) {
 			x.bytesLeft -= min(len(s.text), syntax.MaxBytes)
 			s.tree, s.err = x.parseText(s)
@@ -138,7 +139,8 @@ type wordSet [128]uint64
 
 func newWordSet(text string) *wordSet {
 	const bitsPerElement, multiplier = 64, 31
-	set, hash := new(wordSet), uint(0)
+	set := new(wordSet)
+	hash := uint(0)
 	for i := 0; i <= len(text); i++ {
 		if isLetterAt(text, i) {
 			hash = hash*multiplier + uint(text[i])
@@ -220,7 +222,8 @@ func isCalled(file, qualifier string) bool {
 // functionsOf returns the functions of the project that a call may run.
 func (x *index) functionsOf(call *syntax.Node) []*syntax.Node {
 	found, isKnown := x.functions[call]
-	name, qualifier := call.Name(), call.Receiver().Name()
+	name := call.Name()
+	qualifier := call.Receiver().Name()
 	if isKnown || name == "" || isLibraryPackage(call.File, qualifier) {
 		return found
 	}
@@ -236,7 +239,9 @@ func (x *index) functionsOf(call *syntax.Node) []*syntax.Node {
 
 // searchFunctions returns the nearest functions in any file that accept a call.
 func (x *index) searchFunctions(call *syntax.Node) (found []*syntax.Node) {
-	from, qualifier, best := x.byPath[call.File.Path], normalize(call.Receiver().Name()), 0
+	from := x.byPath[call.File.Path]
+	qualifier := normalize(call.Receiver().Name())
+	best := 0
 	// A project may define a method with a common name, but most calls with that name run another.
 	isCommon := syntax.HasWord(conversions+" "+collections+" "+entrySetters+" "+mapSetters+" "+blockCalls+" get of create load", normalize(call.Name()))
 	// In Java and C#, a method without a receiver is in a superclass or a subclass.
@@ -246,7 +251,8 @@ func (x *index) searchFunctions(call *syntax.Node) (found []*syntax.Node) {
 		case len(found) > 0 && candidate.rank < best && !isInherited, isCommon && !isCalled(candidate.path, qualifier):
 		case isInherited && !from.mentions(candidate.source) && !candidate.mentions(from):
 		case x.tree(candidate.source) != nil:
-			found, best = append(found, functionsIn(candidate.tree, call)...), candidate.rank
+			found = append(found, functionsIn(candidate.tree, call)...)
+			best = candidate.rank
 		}
 	}
 	return found

@@ -46,7 +46,8 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 	if len(stages) == 0 {
 		return
 	}
-	last, st := stages[len(stages)-1], stream{index: s.index}
+	last := stages[len(stages)-1]
+	st := stream{index: s.index}
 	end := last.Position
 	if last.Right != nil {
 		end = max(end, last.Right.Position)
@@ -134,7 +135,8 @@ func (s *search) addRouteCommits() {
 			matches(`(?i)waitForTaskToComplete|InOut\b|ManualCommit`, s.byPath[c.node.File.Path].text) {
 			continue
 		}
-		steps, isCertain := s.routeFrom(c.node, 0), true
+		steps := s.routeFrom(c.node, 0)
+		isCertain := true
 		for i, n := range steps {
 			switch scheme, name := s.targetOf(n); {
 			case syntax.HasWord("seda vm disruptor", scheme) && !matches(followUp, name) && c.EarlyCommit.File == "":
@@ -174,7 +176,8 @@ func (s *search) targetOf(n *syntax.Node) (scheme, name string) {
 	if n == nil || !syntax.HasWord("from to toD", n.Name()) || len(n.Items) != 1 {
 		return "", ""
 	}
-	e, first := newEvaluator(s.index, nil), firstOperand(n.Items[0])
+	e := newEvaluator(s.index, nil)
+	first := firstOperand(n.Items[0])
 	if call := first.Outer(syntax.Call); call != nil && len(call.Items) == 1 {
 		return first.Text, cmp.Or(e.evaluate(call.Items[0], nil).only(), call.Items[0].Name())
 	}

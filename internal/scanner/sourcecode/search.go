@@ -52,7 +52,8 @@ func (s *search) run() {
 	s.complete(files)
 	s.noteUnattributed(files, all)
 	s.noteUnparsed(constructing, using, all, isExhausted)
-	s.clients, s.bytesLeft = nil, min(s.bytesLeft, maxTestBytes)
+	s.clients = nil
+	s.bytesLeft = min(s.bytesLeft, maxTestBytes)
 	s.complete(s.readConstructors(tests, all))
 }
 
@@ -256,7 +257,8 @@ func (s *search) readSite(at site) {
 
 // configuration returns all settings of a site, with the nested maps of its library in their place.
 func (e *evaluator) configuration(at site) value {
-	n, v := at.node, value{}
+	n := at.node
+	v := value{}
 	if at.traits&endpoint != 0 {
 		return e.endpoint(n)
 	}

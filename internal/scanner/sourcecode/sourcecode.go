@@ -108,7 +108,8 @@ func (r *Reader) Read(ctx context.Context, files []inventory.File, roots []strin
 	for _, f := range files {
 		f.Code = s.code[f.Path]
 		if f.Code != nil {
-			f.Code.Hosts, f.Text = inventory.BrokerHosts(f.Text), ""
+			f.Code.Hosts = inventory.BrokerHosts(f.Text)
+			f.Text = ""
 			found = append(found, f)
 		}
 	}

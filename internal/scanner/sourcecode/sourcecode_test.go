@@ -104,7 +104,8 @@ func TestClientsAndTopicsAreRead(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(projects)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			want, d := strings.Split(strings.TrimSpace(projects[name][0].Text), "\n"), generate(t, projects[name][1:])
+			want := strings.Split(strings.TrimSpace(projects[name][0].Text), "\n")
+			d := generate(t, projects[name][1:])
 			got := describe(d)
 			for _, n := range d.Notes {
 				row := "unread " + n.Location.String()

@@ -116,7 +116,8 @@ func (s *search) noteImportsWithoutClient(all []library) {
 			text += " (also " + format.List(format.Abbreviate(others, maxFiles+1, maxFiles)) + ")"
 		}
 		code := s.codeOf(files[project][0])
-		code.IsIncidental, code.Notes = true, []inventory.Note{{Location: configfile.Location{File: files[project][0]}, Text: text}}
+		code.IsIncidental = true
+		code.Notes = []inventory.Note{{Location: configfile.Location{File: files[project][0]}, Text: text}}
 	}
 }
 

@@ -17,7 +17,8 @@ import (
 // or else the nearest ones.
 func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nearest []*client, isOwn bool) {
 	const projectRank, homeRank = 1000, 2000 // more than any path has folders
-	best, project := 0, s.projectOf(f.Path)
+	best := 0
+	project := s.projectOf(f.Path)
 	for _, c := range s.clients {
 		home := s.byPath[c.homes[len(c.homes)-1].File.Path]
 		if c.Scope != scope || c.IsImplicit || c.platform() != f.Language.Platform() || home.isolated != s.byPath[f.Path].isolated {
@@ -30,7 +31,8 @@ func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nea
 			rank = projectRank
 		}
 		if rank > best {
-			best, nearest = rank, nil
+			best = rank
+			nearest = nil
 		}
 		if rank == best {
 			nearest = append(nearest, c)
@@ -79,12 +81,17 @@ func (s *search) addUse(at site) (variants []*client) {
 		}
 		if scope == producerScope && len(settings) > 0 {
 			variant := *c
-			c.hasVariant, variant.isUsed = true, true
-			variant.homes, variant.project = []*syntax.Node{at.node}, s.projectOf(at.node.File.Path)
-			variant.Topics, variant.Settings = topics, slices.Concat(c.Settings, settings)
+			c.hasVariant = true
+			variant.isUsed = true
+			variant.homes = []*syntax.Node{at.node}
+			variant.project = s.projectOf(at.node.File.Path)
+			variant.Topics = topics
+			variant.Settings = slices.Concat(c.Settings, settings)
 			return []*client{&variant}
 		}
-		c.isUsed, c.Topics, c.Settings = true, slices.Concat(c.Topics, topics), slices.Concat(c.Settings, settings)
+		c.isUsed = true
+		c.Topics = slices.Concat(c.Topics, topics)
+		c.Settings = slices.Concat(c.Settings, settings)
 	}
 	return nil
 }
@@ -107,14 +114,16 @@ func (s *search) addCommits() {
 // nearestRead returns the ReadMessage or FetchMessage that a reader most probably serves, whatever the type of its
 // receiver, or nil. A method that only passes the call on counts last, because a wrapper may have both.
 func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
-	best, home := -1, s.byPath[c.homes[len(c.homes)-1].File.Path]
+	best := -1
+	home := s.byPath[c.homes[len(c.homes)-1].File.Path]
 	for _, f := range slices.Concat(s.sourcesWith("ReadMessage"), s.sourcesWith("FetchMessage")) {
 		if f.isolated != "" && f.isolated != home.isolated || s.tree(f) == nil || s.projectOf(f.path) != c.project && !c.hasHome(f.tree) {
 			continue
 		}
 		for _, n := range slices.Concat(f.tree.Named["ReadMessage"], f.tree.Named["FetchMessage"]) {
 			if rank := c.rankRead(n, home.path); rank > best {
-				nearest, best = n, rank
+				nearest = n
+				best = rank
 			}
 		}
 	}
@@ -205,7 +214,8 @@ func (s *search) placeStrays(project string, strays []stray) {
 	for _, other := range strays[1:] {
 		all.value = all.merge(other.value)
 	}
-	hasProducer, isPlaced := false, false
+	hasProducer := false
+	isPlaced := false
 	for _, c := range s.clients {
 		if c.Scope != producerScope || c.project != project || c.platform() != all.node.File.Language.Platform() {
 			continue
@@ -214,8 +224,10 @@ func (s *search) placeStrays(project string, strays []stray) {
 		if !c.hasAcks() {
 			setting := all.setting(s.acksName(c.library))
 			// A configuration that is fully visible shows no way in which the value reaches it.
-			setting.MayBeUnset, setting.Fix = c.Source == inventory.OnlyCode && !c.library.setsAcksInSend || len(all.texts) > 1, inventory.Replacement{}
-			c.Settings, isPlaced = append(slices.Clip(c.Settings), setting), true
+			setting.MayBeUnset = c.Source == inventory.OnlyCode && !c.library.setsAcksInSend || len(all.texts) > 1
+			setting.Fix = inventory.Replacement{}
+			c.Settings = append(slices.Clip(c.Settings), setting)
+			isPlaced = true
 		}
 	}
 	for _, stray := range strays {

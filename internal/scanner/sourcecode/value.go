@@ -115,15 +115,20 @@ func (v value) merge(other value) value {
 	if len(v.texts) > maxTexts || len(v.bindings) > maxBindings {
 		return unknown()
 	}
-	v.isUnknown, v.isNull, v.isList = v.isUnknown || other.isUnknown, v.isNull || other.isNull, v.isList || other.isList
-	v.isRandom, v.isBuilder, v.usesSettings = v.isRandom || other.isRandom, v.isBuilder || other.isBuilder, v.usesSettings || other.usesSettings
+	v.isUnknown = v.isUnknown || other.isUnknown
+	v.isNull = v.isNull || other.isNull
+	v.isList = v.isList || other.isList
+	v.isRandom = v.isRandom || other.isRandom
+	v.isBuilder = v.isBuilder || other.isBuilder
+	v.usesSettings = v.usesSettings || other.usesSettings
 	return v
 }
 
 func (v value) conditional() value {
 	v.bindings = slices.Clone(v.bindings)
 	for i := range v.bindings {
-		v.bindings[i].isConditional, v.bindings[i].branch = true, nil
+		v.bindings[i].isConditional = true
+		v.bindings[i].branch = nil
 	}
 	return v
 }
@@ -144,7 +149,8 @@ func (v value) or(other value) value {
 	if v.isEmpty() || other.isEmpty() {
 		return v.merge(other)
 	}
-	both, all := v.conditional(), other.bindings
+	both := v.conditional()
+	all := other.bindings
 	other.bindings = slices.Clone(other.bindings)
 	for i, b := range v.bindings {
 		// A key that both have is set in any case.

@@ -73,9 +73,11 @@ func (e *evaluator) variable(occurrences []*syntax.Node, use *syntax.Node, f *fr
 				v = v.merge(e.escape(o, v.hasKeys() && !v.isBuilder))
 			}
 		case isLocal && !maySkip && !isParameter(assignment):
-			v, isAssigned = e.definition(assignment, f), true
+			v = e.definition(assignment, f)
+			isAssigned = true
 		default:
-			v, isAssigned = v.or(e.definition(assignment, f)), true
+			v = v.or(e.definition(assignment, f))
+			isAssigned = true
 		}
 	}
 	v = v.withoutRemovals()
@@ -216,7 +218,8 @@ func (e *evaluator) registered(class string, f *source) (v value) {
 
 // argumentFor returns what a call passes for a parameter, or else the parameter's default.
 func (e *evaluator) argumentFor(parameter, call *syntax.Node, f *frame) value {
-	function, arguments := parameter.Scope, call.Items
+	function := parameter.Scope
+	arguments := call.Items
 	if function.IsExtension && function.File.Language == syntax.CSharp && call.Receiver() != nil {
 		arguments = append([]*syntax.Node{call.Receiver()}, arguments...)
 	}
@@ -359,7 +362,8 @@ func (e *evaluator) without(v value, removal binding) value {
 			if !removal.isConditional {
 				continue
 			}
-			b.isConditional, b.branch = true, nil
+			b.isConditional = true
+			b.branch = nil
 		}
 		kept = append(kept, b)
 	}

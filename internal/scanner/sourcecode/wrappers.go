@@ -102,7 +102,8 @@ func requiredModule(n *syntax.Node) string {
 
 // isDefinedElsewhere reports whether another file of the repository defines what a call runs.
 func (s *search) isDefinedElsewhere(call *syntax.Node) bool {
-	name, from := call.Name(), s.byPath[call.File.Path]
+	name := call.Name()
+	from := s.byPath[call.File.Path]
 	return slices.ContainsFunc(s.sourcesWith(name), func(other *source) bool {
 		if other.isolated != "" && other.isolated != from.isolated || other == from && from.language != syntax.CSharp || s.tree(other) == nil {
 			return false
@@ -118,7 +119,8 @@ func (s *search) isDefinedElsewhere(call *syntax.Node) bool {
 func (s *search) completeWrapper(c *client) {
 	switch {
 	case c.Scope == producerScope && c.platform() == syntax.CSharp:
-		c.Library, c.Source = kafkaconfig.Librdkafka, inventory.SettingsFiles
+		c.Library = kafkaconfig.Librdkafka
+		c.Source = inventory.SettingsFiles
 	case c.Scope == producerScope:
 		if !c.hasAcks() {
 			c.Settings = append(slices.Clip(c.Settings), inventory.CodeSetting{Name: "acks", Location: c.Location, IsUnknown: true})

@@ -49,7 +49,8 @@ type params = map[string]any
 // New starts Chromium with an empty tab of 1280 by 900 pixels, and stops it when the test ends.
 func New(t *testing.T) *Page {
 	t.Helper()
-	path, p := Require(t), &Page{t: t}
+	path := Require(t)
+	p := &Page{t: t}
 	profile, err := os.MkdirTemp("", "chromium") //nolint:usetesting // t.TempDir fails the test if a child process still writes there
 	p.check(err)
 	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
@@ -64,9 +65,12 @@ func New(t *testing.T) *Page {
 	p.check(err)
 	p.check(cmd.Start())
 	t.Cleanup(func() {
-		_, _ = p.commands.Close(), p.replies.Close() // Chromium exits when the pipe closes.
+		// Chromium exits when the pipe closes.
+		_ = p.commands.Close()
+		_ = p.replies.Close()
 		defer time.AfterFunc(10*time.Second, func() { _ = cmd.Process.Kill() }).Stop()
-		_, _ = cmd.Wait(), os.RemoveAll(profile)
+		_ = cmd.Wait()
+		_ = os.RemoveAll(profile)
 	})
 	for _, f := range cmd.ExtraFiles {
 		p.check(f.Close())

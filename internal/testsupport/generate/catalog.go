@@ -92,7 +92,8 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 
 // setFeatures replaces the features and finds the pairs that conflict.
 func (c *FeatureCatalog) setFeatures(features []scenarioFeature) {
-	c.features, c.conflictsByFeaturePair = features, map[[2]int]bool{}
+	c.features = features
+	c.conflictsByFeaturePair = map[[2]int]bool{}
 	for i, a := range features {
 		for j, b := range features[:i] {
 			c.conflictsByFeaturePair[sortedPair(i, j)] = patchesConflict(a.yamlPatch, b.yamlPatch)

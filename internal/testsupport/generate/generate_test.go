@@ -114,8 +114,10 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 		c.setFeatures(kept)
 	}
 	for _, model := range []string{"batch", "flow", "years"} {
-		together, rejectedAlone := map[[2]string]bool{}, map[string]bool{}
-		accepted, rejected := 0, 0
+		together := map[[2]string]bool{}
+		rejectedAlone := map[string]bool{}
+		accepted := 0
+		rejected := 0
 		for s := range c.PairwiseScenarios(targetForModel(model)) {
 			if s.RejectionError == nil {
 				accepted++

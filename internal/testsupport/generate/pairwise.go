@@ -81,9 +81,11 @@ func (c coveredFeaturePairs) markPairsCovered(row []int) {
 // the pairwise scenarios, it leaves most keys at their defaults.
 func (c *FeatureCatalog) RandomScenario(target TestTarget, seed uint64) Scenario {
 	random := rng.New(seed, target.Model, "features")
-	order, priority := make([]int, len(c.features)), make([]int, len(c.features))
+	order := make([]int, len(c.features))
+	priority := make([]int, len(c.features))
 	for i := range order {
-		order[i], priority[i] = i, 1+random.IntN(1<<30)
+		order[i] = i
+		priority[i] = 1 + random.IntN(1<<30)
 		if c.features[i].yamlPatch["faults"] != nil { // Raise the priority of faults, which are a sixth of all features but should be a third of those chosen.
 			priority[i] = max(priority[i], 1+random.IntN(1<<30))
 		}
@@ -129,7 +131,8 @@ func (c *FeatureCatalog) addFeaturesGreedily(target TestTarget, seed uint64, row
 		}
 		longer := append(slices.Clone(row), next)
 		if s := c.scenarioWithFeatures(target, seed, longer); s.RejectionError == nil {
-			row, best = longer, s
+			row = longer
+			best = s
 		}
 		candidates = slices.DeleteFunc(candidates, func(i int) bool { return i == next })
 	}

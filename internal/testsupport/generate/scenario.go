@@ -109,7 +109,8 @@ func (r templateResolver) resolve(path, entry string, value any) any {
 	case yamlMapping:
 		resolved := yamlMapping{}
 		for key, nested := range value {
-			name, below := key, joinPath(path, key)
+			name := key
+			below := joinPath(path, key)
 			if names := r.schemaKeysAndEnums.keyAliasesByPath[below]; names != nil {
 				name = names[r.seed%uint64(len(names))]
 			}

@@ -83,7 +83,8 @@ func (m *Messages) Check(tb testing.TB, name, got string) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if IsUpdating() {
-		m.sections[name], m.isChecked[name] = got, true
+		m.sections[name] = got
+		m.isChecked[name] = true
 	} else if want := m.sections[name]; got != want {
 		tb.Errorf("%s differs from %s (GOLDEN=update rewrites it)\n got: %swant: %s", name, m.path, got, want)
 	}

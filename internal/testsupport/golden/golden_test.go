@@ -12,7 +12,9 @@ func TestOnlyAFullUpdateRemovesUncheckedSections(t *testing.T) {
 		var path string
 		t.Run("update", func(t *testing.T) {
 			m := NewMessages(t)
-			path, m.sections["old"], m.keepsUnchecked = m.path, "stale\n", isPartial
+			path = m.path
+			m.sections["old"] = "stale\n"
+			m.keepsUnchecked = isPartial
 			m.Check(t, "new", "fresh")
 		})
 		text, _ := read(t, path)

@@ -78,21 +78,26 @@ func (g *repository) repeat(n int, format string) string {
 }
 
 func (g *repository) addService(s service, number int) {
-	root, end := "services/"+s.name+"/", g.count+filesPerService-2
+	root := "services/" + s.name + "/"
+	end := g.count + filesPerService - 2
 	var sourcePath, function string
 	switch number % 5 {
 	case 0, 1:
 		g.addJavaService(root, s)
-		sourcePath, function = "src/main/java/shop/Part%d.java", "  long %s(List<Item> items) {\n    return items.stream().filter(i -> i.is(\"%s\")).count();\n  }\n"
+		sourcePath = "src/main/java/shop/Part%d.java"
+		function = "  long %s(List<Item> items) {\n    return items.stream().filter(i -> i.is(\"%s\")).count();\n  }\n"
 	case 2:
 		g.addGoService(root, s)
-		sourcePath, function = "internal/part%d.go", "func %s(items []Item) bool {\n\treturn slices.Contains(items, Item{Kind: %q})\n}\n\n"
+		sourcePath = "internal/part%d.go"
+		function = "func %s(items []Item) bool {\n\treturn slices.Contains(items, Item{Kind: %q})\n}\n\n"
 	case 3:
 		g.addPythonService(root, s)
-		sourcePath, function = "app/part%d.py", "def %s(items, callbacks):\n    return [item for item in items if item.kind == %q]\n\n"
+		sourcePath = "app/part%d.py"
+		function = "def %s(items, callbacks):\n    return [item for item in items if item.kind == %q]\n\n"
 	default:
 		g.addNodeService(root, s)
-		sourcePath, function = "src/part%d.ts", "export function %s(items: Item[]) {\n  return items.filter((item) => item.kind === %q);\n}\n"
+		sourcePath = "src/part%d.ts"
+		function = "export function %s(items: Item[]) {\n  return items.filter((item) => item.kind === %q);\n}\n"
 	}
 	g.add(root+".gitignore", "*.log\n*.class\n/out/\n.cache/\ncoverage/**\n")
 	g.add(root+"api/openapi.yaml", "openapi: 3.0.0\npaths:\n"+g.repeat(100, "  /%s:\n    get:\n      summary: Lists each %s.\n"))
@@ -132,9 +137,11 @@ func (g *repository) addGoService(root string, s service) {
 }
 
 func (g *repository) addPythonService(root string, s service) {
-	requirements, locked := g.repeat(20, "%s-%s>=1.0\n"), g.repeat(3000, "[[package]]\nname = \"%s-%s\"\nversion = \"1.0.0\"\n\n")
+	requirements := g.repeat(20, "%s-%s>=1.0\n")
+	locked := g.repeat(3000, "[[package]]\nname = \"%s-%s\"\nversion = \"1.0.0\"\n\n")
 	if s.usesKafka {
-		requirements, locked = requirements+"confluent-kafka>=2.3\n", locked+"[[package]]\nname = \"confluent-kafka\"\nversion = \"2.5.0\"\n"
+		requirements += "confluent-kafka>=2.3\n"
+		locked += "[[package]]\nname = \"confluent-kafka\"\nversion = \"2.5.0\"\n"
 		g.add(root+"app/events.py", fmt.Sprintf("import os\nfrom confluent_kafka import Producer\n\n"+
 			"producer = Producer({\n    'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS'],\n    'acks': '%s',\n})\nproducer.produce(%q, b'')\n", s.choose("1", "all"), s.name))
 	}

@@ -130,7 +130,9 @@ func (m *mutation) runTests(ctx context.Context, root, binDir string, number int
 func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir string) {
 	t.Helper()
 	dir := t.TempDir()
-	replace, files, packages := map[string]string{}, map[string]map[int]mutation{}, []string{}
+	replace := map[string]string{}
+	files := map[string]map[int]mutation{}
+	packages := []string{}
 	for number, m := range bugs {
 		if files[m.file] == nil {
 			files[m.file] = map[int]mutation{}

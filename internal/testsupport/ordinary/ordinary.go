@@ -61,7 +61,8 @@ type generator struct {
 
 // Generate returns the scenario with the given seed.
 func Generate(seed int) Scenario {
-	whole, split := &generator{}, &generator{splitsProducers: true}
+	whole := &generator{}
+	split := &generator{splitsProducers: true}
 	text := whole.generate(seed)
 	return Scenario{YAML: text, BatchYAML: split.generate(seed), IsOverloaded: whole.isOverloaded}
 }
@@ -182,7 +183,8 @@ func (g *generator) addGroup(name string, topics []topic) {
 	members := pick(g, 2, 3, 6) // These divide every partition count, so all members get as many partitions.
 	switch {
 	case client == "java" && g.chance(0.3):
-		protocol, members = "share", pick(g, 3, 6, 12)
+		protocol = "share"
+		members = pick(g, 3, 6, 12)
 	case (client == "franz-go" || client == "sarama") && protocol == "consumer":
 		protocol = "cooperative"
 	case slices.Contains([]string{"kafka-go", "kafkajs", "kafka-python", "aiokafka"}, client):
@@ -207,7 +209,8 @@ func (g *generator) addGroup(name string, topics []topic) {
 	// A full poll normally takes at most a third of its limit.
 	records := max(1, min(pick(g, 500, 500, 100), int(x.pollLimit/3/seconds)))
 	if 500*seconds > x.pollLimit && g.chance(0.15) {
-		records, g.isOverloaded = 500, true
+		records = 500
+		g.isOverloaded = true
 	}
 	if protocol == "consumer" && busiestMemberRate(topics, members)*seconds >= 1 {
 		g.isOverloaded = true

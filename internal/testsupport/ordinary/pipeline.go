@@ -23,7 +23,9 @@ type pipeline struct {
 // GeneratePipeline returns the scenario of two regions with the given seed. Both models can simulate it.
 func GeneratePipeline(seed int) string {
 	p := &pipeline{generator: generator{random: rng.New(uint64(seed), "ordinary", "pipeline"), brokers: 3}}
-	p.hasProcessor, p.isSinkInWest, p.hasStandby = p.chance(0.6), p.chance(0.5), p.chance(0.6)
+	p.hasProcessor = p.chance(0.6)
+	p.isSinkInWest = p.chance(0.5)
+	p.hasStandby = p.chance(0.6)
 	p.mirrorsInput = p.hasProcessor && p.chance(0.4)
 	p.hasSideTopic = p.mirrorsInput && p.chance(0.4)
 	// The drain is longer than delivery.timeout.ms, so that every record in a producer's buffer has an outcome.
@@ -48,7 +50,8 @@ func (p *pipeline) output() string {
 
 func (p *pipeline) addTopicPairs() {
 	p.printf("topics:\n")
-	names, partitions := []string{"in"}, pick(&p.generator, 2, 6)
+	names := []string{"in"}
+	partitions := pick(&p.generator, 2, 6)
 	if p.hasProcessor {
 		names = append(names, "out")
 	}

@@ -171,7 +171,8 @@ func (c *trial) checkSums(set *result.Set) {
 }
 
 func (c *trial) checkCause(set *result.Set) {
-	cause, o := set.Cause, &set.Objectives[0]
+	cause := set.Cause
+	o := &set.Objectives[0]
 	if cause == nil {
 		cause = &result.Cause{}
 	}
@@ -186,7 +187,8 @@ func (c *trial) checkCause(set *result.Set) {
 }
 
 func (c *trial) checkFix(set *result.Set) {
-	holds, details := false, "there is no fix"
+	holds := false
+	details := "there is no fix"
 	steps := stepsOfFirstFix(set.Cause)
 	if len(steps) > 0 {
 		holds, details = c.meetsObjectiveWith(&steps[len(steps)-1])

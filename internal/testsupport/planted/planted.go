@@ -55,7 +55,8 @@ func Generate(seed int) Scenario {
 	if b.fault != "" {
 		position := g.random.IntN(2)
 		faults = slices.Insert(faults, position, g.expand(b.fault))
-		s.PlantedFault, s.HarmlessFault = position+1, 2-position
+		s.PlantedFault = position + 1
+		s.HarmlessFault = 2 - position
 	}
 	g.apply(b.settings)
 	s.YAML = header + g.yaml(faults)
@@ -118,7 +119,8 @@ func (g *generator) apply(settings string) {
 				child = object{}
 			}
 			parent[outer] = child
-			parent, key = child, name
+			parent = child
+			key = name
 		}
 		parent[key] = g.expand(value)
 		if value == "" {

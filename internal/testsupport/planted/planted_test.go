@@ -46,14 +46,16 @@ func TestScenariosAreValidAndNumberTheirFaults(t *testing.T) {
 	t.Parallel()
 	for seed := range KindCount() * effort.ByTestMode(1, 2, 10) {
 		s := Generate(seed)
-		spec, healthy := mustParse(t, s.YAML), mustParse(t, s.HealthyYAML)
+		spec := mustParse(t, s.YAML)
+		healthy := mustParse(t, s.HealthyYAML)
 		mustParse(t, s.FixedYAML)
 		for _, model := range modelsFor(&s) {
 			if _, err := models.ChooseModel(spec, model); err != nil {
 				t.Error(err)
 			}
 		}
-		harmless, want := &spec.Faults[s.HarmlessFault-1], &healthy.Faults[0]
+		harmless := &spec.Faults[s.HarmlessFault-1]
+		want := &healthy.Faults[0]
 		if harmless.Kind != want.Kind || harmless.Target != want.Target || harmless.At != want.At {
 			t.Errorf("%s: fault %d is not the fault of the healthy scenario", spec.Name, s.HarmlessFault)
 		}

@@ -24,7 +24,8 @@ func MinimizeYAML(text string, fails func(text string) bool) string {
 			if err != nil || !fails(string(smaller)) {
 				return false
 			}
-			text, changed = string(smaller), true
+			text = string(smaller)
+			changed = true
 			return true
 		})
 	}

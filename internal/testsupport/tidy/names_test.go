@@ -238,7 +238,8 @@ func (c *nameCheck) holdsName(v value) bool {
 		}
 		for _, s := range sources {
 			if !seen[s.value] {
-				seen[s.value], queue = true, append(queue, s.value)
+				seen[s.value] = true
+				queue = append(queue, s.value)
 			}
 		}
 	}

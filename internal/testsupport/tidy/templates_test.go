@@ -149,7 +149,8 @@ func TestTemplatesFailIfNoRunFinishes(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, job := gitLabTemplate(t)
-	script, steps := job["script"].([]any), action.Runs.Steps
+	script := job["script"].([]any)
+	steps := action.Runs.Steps
 	gitLab := regexp.MustCompile(`\$\[\[.*?]]`).ReplaceAllString(script[len(script)-1].(string), "")
 	for _, step := range []string{steps[len(steps)-1].Run, gitLab} {
 		shell := exec.CommandContext(t.Context(), "bash", "-ec", `

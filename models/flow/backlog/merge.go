@@ -26,7 +26,8 @@ func MergeOld(ranges []Range, now sim.Time) []Range {
 	merged := ranges[:1]
 	for _, l := range ranges[1:] {
 		if last := &merged[len(merged)-1]; canMerge(last, &l, now) {
-			last.Count, last.To = last.Count+l.Count, l.To
+			last.Count += l.Count
+			last.To = l.To
 		} else {
 			merged = append(merged, l)
 		}
@@ -42,7 +43,8 @@ func canMerge(a, b *Range, now sim.Time) bool {
 		return false
 	}
 	shift := float64(b.To.Sub(a.From))
-	x, y := a.Count*float64(b.To.Sub(b.From)), b.Count*float64(a.To.Sub(a.From))
+	x := a.Count * float64(b.To.Sub(b.From))
+	y := b.Count * float64(a.To.Sub(a.From))
 	if a.To == b.From && max(x, y) > 0 {
 		shift *= math.Abs(x-y) / max(x, y)
 	}

@@ -13,9 +13,11 @@ func TestMergeOldRangesKeepsRecordsAndTheirAge(t *testing.T) {
 	var arrived []float64 // records that have arrived by the end of each step
 	total := 0.0
 	for i := range steps {
-		from, count := sim.Time(time.Duration(i)*step), float64(1000+i+i%3*100)
+		from := sim.Time(time.Duration(i) * step)
+		count := float64(1000 + i + i%3*100)
 		total += count
-		ranges, arrived = append(ranges, Range{Count: count, From: from, To: from.Add(step)}), append(arrived, total)
+		ranges = append(ranges, Range{Count: count, From: from, To: from.Add(step)})
+		arrived = append(arrived, total)
 	}
 	now := ranges[steps-1].To
 	var q Queue

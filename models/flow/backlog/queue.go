@@ -83,7 +83,8 @@ func (q *Queue) KeepFirstPartition(others []Range) []Range {
 		kept = append(kept, l)
 		q.recordCount += l.Count
 	}
-	q.ranges, q.headIndex = kept, 0
+	q.ranges = kept
+	q.headIndex = 0
 	return others
 }
 
@@ -97,7 +98,8 @@ func (q *Queue) FetchInto(
 	// Count the partitions with no backlog of their own. Only they can deliver new records.
 	others := max(0, n-countPartitionBacklogs(ranges))
 	kept := q.ranges[:0]
-	q.recordCount, q.headIndex = 0, 0
+	q.recordCount = 0
+	q.headIndex = 0
 	var few [8]fetchAllowance
 	allowances := few[:0]
 	for i := range ranges {
@@ -140,7 +142,9 @@ type fetchAllowance struct {
 
 // SetRanges replaces the contents of the queue.
 func (q *Queue) SetRanges(ranges []Range) {
-	q.ranges, q.headIndex, q.recordCount = ranges, 0, 0
+	q.ranges = ranges
+	q.headIndex = 0
+	q.recordCount = 0
 	for k := range ranges {
 		q.recordCount += ranges[k].Count
 	}
@@ -157,8 +161,9 @@ func (q *Queue) KeepLast(count float64) {
 
 // CopyFrom replaces the contents of the queue with a copy of other.
 func (q *Queue) CopyFrom(other *Queue) {
-	q.ranges, q.headIndex, q.recordCount = append(q.ranges[:0], other.ranges[other.headIndex:]...), 0,
-		other.recordCount
+	q.ranges = append(q.ranges[:0], other.ranges[other.headIndex:]...)
+	q.headIndex = 0
+	q.recordCount = other.recordCount
 }
 
 // Append adds a range to the back of the queue without merging it.
@@ -170,7 +175,9 @@ func (q *Queue) Append(l Range) {
 // compact releases the ranges that have been taken from the queue.
 func (q *Queue) compact() {
 	if q.headIndex == len(q.ranges) {
-		q.ranges, q.headIndex, q.recordCount = q.ranges[:0], 0, 0
+		q.ranges = q.ranges[:0]
+		q.headIndex = 0
+		q.recordCount = 0
 		return
 	}
 	if q.headIndex > 32 && q.headIndex > len(q.ranges)/2 {
@@ -204,7 +211,8 @@ func (q *Queue) RemovePartition(partition int32, share float64, out []Range) []R
 			q.recordCount += l.Count
 		}
 	}
-	q.ranges, q.headIndex = kept, 0
+	q.ranges = kept
+	q.headIndex = 0
 	return out
 }
 
@@ -221,7 +229,8 @@ func (q *Queue) RemoveNewest(records float64, share func(partition int32) float6
 	for k := range slices.Backward(ranges) {
 		l := &ranges[k]
 		removed := min(records, float64(share(l.Partition)*l.Count))
-		l.Count, records = l.Count-removed, records-removed
+		l.Count -= removed
+		records -= removed
 	}
 	q.SetRanges(slices.DeleteFunc(ranges, func(l Range) bool { return l.Count <= Epsilon }))
 }

@@ -47,7 +47,8 @@ func (r *Range) splitOff(first *Range, count float64) {
 
 // haveSimilarRate reports whether the rates of two ranges are close enough to merge them.
 func haveSimilarRate(a, b *Range) bool {
-	x, y := a.Count*float64(b.To.Sub(b.From)), b.Count*float64(a.To.Sub(a.From))
+	x := a.Count * float64(b.To.Sub(b.From))
+	y := b.Count * float64(a.To.Sub(a.From))
 	return x <= 1.02*y && y <= 1.02*x
 }
 

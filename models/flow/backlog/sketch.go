@@ -41,7 +41,10 @@ func (b *UniformBuffer) Add(s *stats.Sketch, from, to time.Duration, records flo
 	x := &b.slots[uint64(from+2*to)%uniformBufferSlots]
 	if x.from != from || x.to != to || x.records != records || x.sketch != s {
 		x.flush()
-		x.sketch, x.from, x.to, x.records = s, from, to, records
+		x.sketch = s
+		x.from = from
+		x.to = to
+		x.records = records
 	}
 	x.times++
 }
@@ -70,10 +73,12 @@ type Point struct {
 // UniformPoints yields the values that AddUniformDistribution adds.
 func UniformPoints(from, to time.Duration, records float64) iter.Seq[Point] {
 	return func(yield func(Point) bool) {
-		points, width := 8, 1.0/8
+		points := 8
+		width := 1.0 / 8
 		// Use a single value if the interval is narrower than the sketch's resolution.
 		if near := from / 64; from == to || to-from < near && from-to < near {
-			points, width = 1, 1
+			points = 1
+			width = 1
 		}
 		added := uint64(0)
 		for i := range points {

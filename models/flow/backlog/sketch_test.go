@@ -13,8 +13,10 @@ func TestUniformBufferGivesTheSameSketchesAsDirectCalls(t *testing.T) {
 	var buffer UniformBuffer
 	// Calls repeat, differ in a single argument, and outnumber the slots.
 	for i := range 10_000 {
-		k, records := i/3%2, 2.6+float64(i/6%2)
-		from, to := time.Duration(i/12%100)*time.Millisecond, time.Duration(1+i/1200)*time.Second
+		k := i / 3 % 2
+		records := 2.6 + float64(i/6%2)
+		from := time.Duration(i/12%100) * time.Millisecond
+		to := time.Duration(1+i/1200) * time.Second
 		if i%5 == 0 {
 			k = 0
 		}

@@ -83,12 +83,14 @@ func MergeWithQuantileDelay(to, base, slow, fast *stats.Sketch, weight float64) 
 // QuantileDelays returns evenly spaced quantiles of base, and the delay that MergeWithQuantileDelay adds to each.
 func QuantileDelays(base, slow, fast *stats.Sketch) (usual, added []float64) {
 	const points = 200
-	at, added := make([]float64, points), make([]float64, points)
+	at := make([]float64, points)
+	added = make([]float64, points)
 	for i := range at {
 		at[i] = float64(i) / (points - 1)
 	}
 	if slow.Count() > 0 && fast.Count() > 0 {
-		more, less := slow.Quantiles(at), fast.Quantiles(at)
+		more := slow.Quantiles(at)
+		less := fast.Quantiles(at)
 		for i := range added {
 			added[i] = max(0, more[i]-less[i])
 		}

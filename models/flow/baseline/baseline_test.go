@@ -11,7 +11,8 @@ import (
 func TestLoadHistogramKeepsRatesWithinHalfABucket(t *testing.T) {
 	t.Parallel()
 	var h LoadHistogram
-	low, high := h.Add(1000, time.Second, 1000), h.Add(2000, time.Second, 2000)
+	low := h.Add(1000, time.Second, 1000)
+	high := h.Add(2000, time.Second, 2000)
 	h.Add(1010, 2*time.Second, 2020)
 	if want := (LoadBucket{3 * time.Second, 3020}); high-low != 2 || h.Buckets[low] != want {
 		t.Errorf("buckets %d and %d, the first with %v; want them 2 apart, the first with %v", low, high, h.Buckets[low], want)

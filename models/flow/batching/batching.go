@@ -62,7 +62,8 @@ func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Ti
 	elapsed := cutoff.Sub(stall.From).Seconds()
 	open := min(gap*(setup.RecordsPerFullBatch(p)-1), p.Config.DeliveryTimeout.Seconds())
 	period := open + gap
-	sawtooth, mean := max(0, open-math.Mod(max(0, elapsed-2*gap), period)), open*open/(2*period)
+	sawtooth := max(0, open-math.Mod(max(0, elapsed-2*gap), period))
+	mean := open * open / (2 * period)
 	damping := math.Exp(-2 * math.Pi * math.Pi * elapsed * gap / (period * period))
 	hasTwoRecords := 1 - float64(math.Exp(-elapsed/gap)*(1+elapsed/gap))
 	return cutoff.Add(timespan.Scale(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
@@ -71,7 +72,8 @@ func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Ti
 // ChanceOfWriting returns the probability that at least one of the given mean number of consecutive
 // records of one instance goes to a partition. Without keys, the partition changes once per batch.
 func ChanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
-	choices, keyless := records, clientrules.ProducerOf(spec.Client).Keyless
+	choices := records
+	keyless := clientrules.ProducerOf(spec.Client).Keyless
 	if !clientrules.FillsBatchPerPartition(spec) {
 		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
 	}

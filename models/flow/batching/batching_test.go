@@ -33,12 +33,14 @@ func TestKeysSpreadRecordsOverBatches(t *testing.T) {
 func TestBatchExpiresWithItsOldestRecord(t *testing.T) {
 	t.Parallel()
 	p := &flowtest.ParseSpec(t, flowtest.OneHourScenario, "producers.p.client", "java").Producers[0]
-	stall, n := flowtest.Seconds(0, 3000), setup.RecordsPerFullBatch(p)
+	stall := flowtest.Seconds(0, 3000)
+	n := setup.RecordsPerFullBatch(p)
 	oneByOne := stall.To.Add(-p.Config.DeliveryTimeout)
 	if got := ExpiryCutoff(p, stall, 0); got != oneByOne {
 		t.Errorf("single records expire until %v, want %v", got, oneByOne)
 	}
-	got, want := ExpiryCutoff(p, stall, 1).Sub(oneByOne), timespan.Scale(time.Second, (n-1)*(n-1)/(2*n))
+	got := ExpiryCutoff(p, stall, 1).Sub(oneByOne)
+	want := timespan.Scale(time.Second, (n-1)*(n-1)/(2*n))
 	if n < 2 || !flowtest.IsNear(got, want, time.Microsecond) {
 		t.Errorf("batches of %g records move the cutoff by %v, want %v", n, got, want)
 	}

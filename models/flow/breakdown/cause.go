@@ -78,10 +78,12 @@ func (c *Cause) Explain(period timespan.Span, writer wait.Origin) wait.Observati
 	}
 	longest := time.Duration(0)
 	for i, from := c.indexAt(period.From), period.From; from < period.To; i++ {
-		x, to := c.phases[i], c.endOfPhase(i, period)
+		x := c.phases[i]
+		to := c.endOfPhase(i, period)
 		o.Parts.AddAll(x.shares, to.Sub(from).Seconds())
 		if to.Sub(from) > longest && !x.path.IsEmpty() {
-			longest, o.Origin.Path = to.Sub(from), x.path
+			longest = to.Sub(from)
+			o.Origin.Path = x.path
 		}
 		from = to
 	}
@@ -155,15 +157,18 @@ func Overlay(stalls []Stall, otherwise wait.Event) *Cause {
 		}
 	}
 	slices.Sort(changes)
-	all, outside := CauseOf(otherwise), CauseOf(otherwise)
+	all := CauseOf(otherwise)
+	outside := CauseOf(otherwise)
 	for _, at := range slices.Compact(changes) {
-		charged, event := outside, wait.Event("")
+		charged := outside
+		event := wait.Event("")
 		for _, x := range stalls {
 			if !x.Contains(at) {
 				continue
 			}
 			if e := x.Cause.EventAt(at); event == "" || e.Precedes(event) {
-				charged, event = x.Cause, e
+				charged = x.Cause
+				event = e
 			}
 		}
 		all.Continue(at, charged)
@@ -178,7 +183,8 @@ func MeanOf(waits []wait.Observation) (mean wait.Observation) {
 		o := &waits[i]
 		mean.Parts.AddAll(o.Parts, o.Weight)
 		if seconds := o.Weight * o.Parts.Total(); seconds > most {
-			most, mean.Origin = seconds, o.Origin
+			most = seconds
+			mean.Origin = o.Origin
 		}
 	}
 	return mean

@@ -59,7 +59,8 @@ type bucket struct {
 func Spread(first, last time.Duration) iter.Seq2[float64, float64] {
 	const shortestFraction = 1.0 / 64 // of the longest wait; the shorter waits form one piece
 	return func(yield func(position, share float64) bool) {
-		shortest, longest := min(first, last).Seconds(), max(first, last).Seconds()
+		shortest := min(first, last).Seconds()
+		longest := max(first, last).Seconds()
 		if shortest == longest {
 			yield(0, 1)
 		}
@@ -85,7 +86,8 @@ func (d *Distribution) bucketOf(seconds float64) *bucket {
 		if d.indexOf == nil {
 			d.indexOf = map[uint64]int{}
 		}
-		i, d.buckets = len(d.buckets), append(d.buckets, bucket{})
+		i = len(d.buckets)
+		d.buckets = append(d.buckets, bucket{})
 		d.indexOf[wait.BucketOf(seconds)] = i
 	}
 	return &d.buckets[i]
@@ -95,7 +97,8 @@ func (d *Distribution) bucketOf(seconds float64) *bucket {
 func (b *bucket) explain(o *wait.Observation) {
 	weight := b.weight - b.explained
 	if weight >= b.explained {
-		b.at, b.origin = o.At, o.Origin
+		b.at = o.At
+		b.origin = o.Origin
 	}
 	b.sum.AddAll(o.Parts, weight)
 	b.explained = b.weight
@@ -117,14 +120,16 @@ func (d *Distribution) Add(o *wait.Observation) {
 	}
 	seconds := o.Parts.Total()
 	if seconds > d.peakSeconds {
-		d.peak, d.peakSeconds = wait.Observation{At: o.At, Parts: append(d.peak.Parts[:0], o.Parts...), Origin: o.Origin}, seconds
+		d.peak = wait.Observation{At: o.At, Parts: append(d.peak.Parts[:0], o.Parts...), Origin: o.Origin}
+		d.peakSeconds = seconds
 	}
 	if d.keepsAll && o.Weight > 0 {
 		b := d.bucketOf(seconds)
 		if b.explained > 0 { // The waits without parts are taken to be like the others.
 			b.sum.AddAll(b.sum, b.weight/b.explained-1)
 		}
-		b.explained, b.weight = b.weight, b.weight+o.Weight
+		b.explained = b.weight
+		b.weight += o.Weight
 		b.explain(o)
 	}
 }
@@ -154,7 +159,9 @@ func (d *Distribution) AddSketch(s *stats.Sketch, total float64, explain func(ti
 		return nil
 	}
 	var o wait.Observation
-	scale, sum, weight := total/float64(s.Count()), 0.0, 0.0
+	scale := total / float64(s.Count())
+	sum := 0.0
+	weight := 0.0
 	add := func(seconds, weight float64) {
 		o = explain(timespan.Scale(time.Second, seconds))
 		o.Weight = weight
@@ -165,9 +172,11 @@ func (d *Distribution) AddSketch(s *stats.Sketch, total float64, explain func(ti
 			seconds := time.Duration(b.Low + (b.High-b.Low)/2).Seconds()
 			if weight > 0 && wait.BucketOf(seconds) != wait.BucketOf(sum/weight) {
 				add(sum/weight, weight*scale)
-				sum, weight = 0, 0
+				sum = 0
+				weight = 0
 			}
-			sum, weight = sum+float64(seconds*float64(b.Weight)), weight+float64(b.Weight)
+			sum += float64(seconds * float64(b.Weight))
+			weight += float64(b.Weight)
 		}
 		add(sum/weight, weight*scale)
 	}
@@ -186,7 +195,9 @@ func (d *Distribution) AddDelayed(other *Distribution, weight float64, delay *wa
 		total += other.buckets[i].weight
 	}
 	add := func(o wait.Observation) {
-		o.Weight, o.Parts, o.Origin.Service = o.Weight*weight/total, slices.Clone(o.Parts), delay.Origin.Service
+		o.Weight = o.Weight * weight / total
+		o.Parts = slices.Clone(o.Parts)
+		o.Origin.Service = delay.Origin.Service
 		o.Parts.AddAll(delay.Parts, 1)
 		d.Add(&o)
 	}
@@ -221,7 +232,8 @@ func (d *Distribution) rebuild(add func(wait.Observation)) {
 		return
 	}
 	old := d.buckets
-	d.buckets, d.indexOf = nil, nil
+	d.buckets = nil
+	d.indexOf = nil
 	for i := range old {
 		add(old[i].mean())
 	}
@@ -240,7 +252,9 @@ func (d *Distribution) AddDelays(delays []Delay) {
 	if d == nil || len(delays) == 0 {
 		return
 	}
-	undelayed, peak, peakSeconds := 1.0, d.peak, d.peakSeconds
+	undelayed := 1.0
+	peak := d.peak
+	peakSeconds := d.peakSeconds
 	peak.Parts = slices.Clone(peak.Parts)
 	var delayed wait.Observation
 	add := func(o *wait.Observation, x Delay) {
@@ -278,7 +292,8 @@ func Explain(metric string, statistic wait.Statistic, figure float64, sources ..
 		nearFigure      wait.Statistic = 0.5 // Any inner quantile selects the waits that are nearest to the figure.
 	)
 	highest := slices.MaxFunc(sources, func(a, b *Distribution) int { return cmp.Compare(a.peakSeconds, b.peakSeconds) })
-	all, selected := wait.Recorder{KeepsDistribution: true}, statistic
+	all := wait.Recorder{KeepsDistribution: true}
+	selected := statistic
 	// A sketch has whole weights, so it can lose its longest waits when it is scaled.
 	if statistic == wait.Max && highest.keepsAll && highest.peakSeconds > figure*sketchPrecision {
 		selected = nearFigure
@@ -299,7 +314,8 @@ func Explain(metric string, statistic wait.Statistic, figure float64, sources ..
 	}
 	w, found := all.Explain(metric, selected, figure)
 	if statistic == wait.Mean {
-		w.At, w.Origin = heaviest.at.Seconds(), heaviest.origin
+		w.At = heaviest.at.Seconds()
+		w.Origin = heaviest.origin
 	}
 	w.Statistic, w.Timeline = statistic, highest.timeline.Timeline()
 	return w, found

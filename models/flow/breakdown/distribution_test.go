@@ -14,7 +14,8 @@ import (
 // in a rebalance, and the rest on processing. It also returns the number of waits whose parts were collected.
 func rampSampler(keepsAll bool) (d *Distribution, collected int) {
 	s := NewSampler(keepsAll, 100*time.Second, func(length time.Duration, o *wait.Observation) {
-		collected, o.At = collected+1, length
+		collected++
+		o.At = length
 		o.Parts.Add(wait.RebalanceAfterRestart.On(wait.Consumer), min(50, length.Seconds()))
 		o.Parts.Add(wait.ProcessingRecords.On(wait.Consumer), length.Seconds()-50)
 	})

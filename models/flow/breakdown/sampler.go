@@ -46,7 +46,9 @@ func (s *Sampler[R]) Wants(at, length time.Duration) bool {
 
 // Add adds the wait of a record, which has the given length and stands for the waits that end during a period.
 func (s *Sampler[R]) Add(record R, during timespan.Span, length time.Duration, weight float64) {
-	d, at, seconds := &s.distribution, during.To.Sub(0), length.Seconds()
+	d := &s.distribution
+	at := during.To.Sub(0)
+	seconds := length.Seconds()
 	if d.keepsAll {
 		b := d.bucketOf(seconds)
 		b.weight += weight
@@ -61,10 +63,13 @@ func (s *Sampler[R]) Add(record R, during timespan.Span, length time.Duration, w
 		return
 	}
 	if s.risingSeconds == 0 {
-		s.intervalEnd, s.risingDuring = at+max(at, s.runLength)/timelinePoints, during
+		s.intervalEnd = at + max(at, s.runLength)/timelinePoints
+		s.risingDuring = during
 	}
 	s.risingDuring = timespan.Span{From: min(s.risingDuring.From, during.From), To: max(s.risingDuring.To, during.To)}
-	s.rising, s.risingSeconds, s.collectAt = record, seconds, at+length/peakAgeToDelayRatio
+	s.rising = record
+	s.risingSeconds = seconds
+	s.collectAt = at + length/peakAgeToDelayRatio
 }
 
 // Flush collects the parts that are still missing.

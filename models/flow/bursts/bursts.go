@@ -64,7 +64,8 @@ func (l *Log) Add(period timespan.Span, records float64, polls int) {
 func WritesOf(polls []Poll, commitEvery time.Duration) (writes []Write) {
 	polls = slices.SortedStableFunc(slices.Values(polls), func(a, b Poll) int { return cmp.Compare(a.To, b.To) })
 	for len(polls) > 0 {
-		due, n := polls[0].To.Add(commitEvery), 1
+		due := polls[0].To.Add(commitEvery)
+		n := 1
 		for commitEvery > 0 && n < len(polls) && polls[n].From < due {
 			n++
 		}
@@ -88,7 +89,8 @@ func Send(writes []Write, recordsPerBatch, recordsPerSecond float64) (sent []Wri
 	now := sim.Time(0)
 	for _, w := range writes {
 		parts := min(math.Ceil(w.Records/recordsPerBatch), maxPartsPerWrite)
-		each, first := timespan.Scale(time.Second, w.Records/recordsPerSecond/max(1, parts)), len(sent)
+		each := timespan.Scale(time.Second, w.Records/recordsPerSecond/max(1, parts))
+		first := len(sent)
 		for now = max(now, w.At); len(sent) < first+int(parts); {
 			now = now.Add(each)
 			sent = append(sent, Write{At: now, Records: w.Records / parts})
@@ -116,7 +118,8 @@ func (r *Reader) Read(writes []Write) (polls []Poll) {
 		return w.At.Add(r.FetchTime)
 	}
 	writes = slices.SortedStableFunc(slices.Values(writes), func(a, b Write) int { return cmp.Compare(fetchedAt(a), fetchedAt(b)) })
-	now, queued := sim.Time(0), 0.0
+	now := sim.Time(0)
+	queued := 0.0
 	for len(writes) > 0 || queued > backlog.Epsilon {
 		if queued <= backlog.Epsilon {
 			now = max(now, fetchedAt(writes[0]))
@@ -126,7 +129,9 @@ func (r *Reader) Read(writes []Write) (polls []Poll) {
 		}
 		records := min(queued, max(r.RecordsPerPoll, queued/maxPollsInRow)) // The polls of a long queue are combined.
 		end := now.Add(timespan.Scale(time.Second, records/r.RecordsPerSecond))
-		polls, queued, now = append(polls, Poll{timespan.Span{From: now, To: end}, records}), queued-records, end
+		polls = append(polls, Poll{timespan.Span{From: now, To: end}, records})
+		queued -= records
+		now = end
 	}
 	return polls
 }

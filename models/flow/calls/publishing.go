@@ -50,7 +50,8 @@ func WithPublishRates(
 	p *setup.Scenario, processedRateByGroup []*workload.Curve, fromRequests func(service int) *workload.Curve,
 ) *setup.Scenario {
 	clone := *p
-	clone.Clients, clone.Streams = slices.Clone(p.Clients), slices.Clone(p.Streams)
+	clone.Clients = slices.Clone(p.Clients)
+	clone.Streams = slices.Clone(p.Streams)
 	clone.PublishingGroups.ProcessedRateByGroup = processedRateByGroup
 	SetPublishRates(&clone, fromRequests)
 	return &clone

@@ -28,10 +28,12 @@ func publishLimitAt(p *setup.Scenario, service int, rate float64) (l timelapse.P
 	if s.Acknowledged && c.Acks != scenario.AcksNone {
 		l.FailedFraction = total
 	}
-	l.RecordsPerSecond, l.Timeout = rate, c.DeliveryTimeout
+	l.RecordsPerSecond = rate
+	l.Timeout = c.DeliveryTimeout
 	if rate > 0 && !s.Acknowledged {
 		buffer := float64(w.Spec.Instances) * w.BufferCapacityRecords()
-		l.RecordsPerSecond, l.Timeout = max(rate, buffer/c.DeliveryTimeout.Seconds()), c.MaxBlock
+		l.RecordsPerSecond = max(rate, buffer/c.DeliveryTimeout.Seconds())
+		l.Timeout = c.MaxBlock
 		l.BurstSeconds = buffer / l.RecordsPerSecond
 	}
 	return l

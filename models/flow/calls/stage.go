@@ -67,7 +67,8 @@ func (st *Stage) Simulate(p *setup.Scenario) (*setup.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	st.serviceRun.DayInput, st.serviceRun.DayOutcome = services, out
+	st.serviceRun.DayInput = services
+	st.serviceRun.DayOutcome = out
 	belongsToService := func(w producers.Producer) bool { return st.Spec.ServiceOwningProducer(w.ProducerIndex) >= 0 }
 	if !out.PublishRatesMayDifferFromBaseline || !slices.ContainsFunc(st.Producers.All(), belongsToService) {
 		return nil, nil

@@ -19,7 +19,8 @@ func (st *Stage) addServiceWaitsForKafka(services *timelapse.DayInput, service i
 	if s.Publishes == nil {
 		return nil
 	}
-	w, causes := &st.Producers.All()[*s.Publishes], &st.serviceRun.causesByService[service]
+	w := &st.Producers.All()[*s.Publishes]
+	causes := &st.serviceRun.causesByService[service]
 	causes.stalls = w.WriteStalls.Causes()
 	for _, c := range st.Faults.CrashesOf(*s.Publishes) {
 		if !c.StopsService { // A call fails at once if only the producer of its instance is down.

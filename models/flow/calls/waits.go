@@ -56,17 +56,21 @@ func (st *Stage) AddRequestWaits(to *breakdown.Distribution, route int) {
 
 // explainRequests returns the mean wait of similar requests. The time outside Kafka and backoffs is spent in services.
 func (st *Stage) explainRequests(w *timelapse.LatencyWait) wait.Observation {
-	o, latency, longest := wait.Observation{At: w.At.Sub(0), Weight: w.Requests}, w.Seconds/w.Requests, 0.0
+	o := wait.Observation{At: w.At.Sub(0), Weight: w.Requests}
+	latency := w.Seconds / w.Requests
+	longest := 0.0
 	for delay, total := range w.PublishingSeconds {
 		if total == 0 {
 			continue
 		}
-		seconds, period := total/w.Requests, timespan.Ending(w.At, timespan.Scale(time.Second, latency))
+		seconds := total / w.Requests
+		period := timespan.Ending(w.At, timespan.Scale(time.Second, latency))
 		cause := st.serviceRun.causesByService[w.Publisher].during(timelapse.PublishDelay(delay), period, seconds)
 		o.Parts.AddInProportion(cause.Parts, seconds)
 		if seconds > longest {
 			producer := *st.Spec.Services[w.Publisher].Publishes
-			longest, o.Origin = seconds, st.OriginOf(producer, st.Spec.Producers[producer].Topic)
+			longest = seconds
+			o.Origin = st.OriginOf(producer, st.Spec.Producers[producer].Topic)
 			o.Origin.Path = cause.Origin.Path
 		}
 	}

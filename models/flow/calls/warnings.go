@@ -22,7 +22,8 @@ func (st *Stage) ServiceBacklogWarnings() []diag.Warning {
 			return b.ServiceIndex == i && b.To.Sub(b.From) > st.TimeGrid.Step
 		}
 		if at := slices.IndexFunc(st.serviceRun.BacklogPeriods, long); at >= 0 {
-			names, first = append(names, st.Spec.Services[i].Name), min(first, st.serviceRun.BacklogPeriods[at].From)
+			names = append(names, st.Spec.Services[i].Name)
+			first = min(first, st.serviceRun.BacklogPeriods[at].From)
 		}
 	}
 	if len(names) == 0 {
@@ -48,7 +49,8 @@ func describeOnset(spec *scenario.Spec, onset, tolerance time.Duration) string {
 			starts = append(starts, r.Steps[r.StepAt(onset)].At)
 		}
 	}
-	clock, cause := result.NewClock(spec.StartClockTime(), spec.Duration), slices.Max(append(starts, 0))
+	clock := result.NewClock(spec.StartClockTime(), spec.Duration)
+	cause := slices.Max(append(starts, 0))
 	if onset-cause <= tolerance {
 		return "at " + clock.Format(cause)
 	}

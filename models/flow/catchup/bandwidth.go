@@ -75,7 +75,8 @@ func (cs *clusterSimulator) allocateBandwidth(longest time.Duration) time.Durati
 	configuredRate := float64(cs.Spec.Clusters[cs.clusterIndex].ReReplicationRate())
 	seconds := max(longest, time.Millisecond).Seconds()
 	for _, b := range cs.brokers {
-		c, machine := &cs.bandwidthByBroker[b], cs.Cluster.Broker(b).Hardware
+		c := &cs.bandwidthByBroker[b]
+		machine := cs.Cluster.Broker(b).Hardware
 		spare := c.SpareCapacity(&c.regularTraffic, machine, seconds)
 		c.networkInBudget.remainingBytesPerSecond = spare.NetworkIn
 		c.networkOutBudget.remainingBytesPerSecond = spare.NetworkOut
@@ -86,7 +87,8 @@ func (cs *clusterSimulator) allocateBandwidth(longest time.Duration) time.Durati
 		}
 		c.inboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
 		c.outboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
-		c.inboundCatchUp, c.outboundCatchUp = fetchStats{}, fetchStats{}
+		c.inboundCatchUp = fetchStats{}
+		c.outboundCatchUp = fetchStats{}
 	}
 	cs.bandwidthDemands = cs.bandwidthDemands[:0]
 	cs.forEachActiveMove(cs.addBandwidthDemands)
@@ -113,7 +115,8 @@ func (cs *clusterSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 		if gain := c.fetchBytesPerSecond - cs.regularLoad.bytesPerSecondByPartition[c.partition]; gain > 0 {
 			soonest = min(soonest, c.missingBytes/gain)
 		}
-		from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]
+		from := &cs.bandwidthByBroker[c.sourceBroker]
+		to := &cs.bandwidthByBroker[c.broker]
 		if c.fetchBytesPerSecond > 0 {
 			cs.addToFetchStats(c, &from.outboundCatchUp, &to.inboundCatchUp)
 		}
@@ -140,12 +143,14 @@ func (cs *clusterSimulator) addBandwidthDemands(j *job, t *partitionMove) {
 	}
 	for i := range t.replicas {
 		c := &t.replicas[i]
-		c.fetchBytesPerSecond, c.sourceBroker = 0, leader
+		c.fetchBytesPerSecond = 0
+		c.sourceBroker = leader
 		if c.missingBytes == 0 || leader == kafka.NoBroker || cs.regularLoad.activeFaultByBroker[c.broker] != nil ||
 			cs.isLinkCut(leader, c.broker) || !cs.restoreRemoteState(j, p, c) {
 			continue
 		}
-		from, to := &cs.bandwidthByBroker[leader], &cs.bandwidthByBroker[c.broker]
+		from := &cs.bandwidthByBroker[leader]
+		to := &cs.bandwidthByBroker[c.broker]
 		cs.assignFetcher(p, c)
 		x := bandwidthDemand{
 			laggingReplica: c, partition: p, limits: &j.limits, budgets: [budgetKindCount]*bandwidthBudget{
@@ -172,7 +177,8 @@ func (cs *clusterSimulator) addBandwidthDemands(j *job, t *partitionMove) {
 // budgets. Kafka never throttles this traffic but does count it
 // (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions).
 func (cs *clusterSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, leader kafka.BrokerID, inSync int) {
-	rate, followers := cs.regularLoad.bytesPerSecondByPartition[t.Partition], inSync-1
+	rate := cs.regularLoad.bytesPerSecondByPartition[t.Partition]
+	followers := inSync - 1
 	for i := range t.replicas {
 		c := &t.replicas[i]
 		if c.missingBytes == 0 && c.broker != leader && cs.regularLoad.activeFaultByBroker[c.broker] == nil {
@@ -218,10 +224,12 @@ func (cs *clusterSimulator) fetcherOf(p int32, l *fetcherPool) *fetcher {
 // updates their burst credits and dirty pages.
 func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 	seconds := step.To.Sub(step.From).Seconds()
-	read, unused := make([]float64, len(cs.bandwidthByBroker)), make([]float64, len(cs.bandwidthByBroker))
+	read := make([]float64, len(cs.bandwidthByBroker))
+	unused := make([]float64, len(cs.bandwidthByBroker))
 	for i := range cs.bandwidthDemands {
 		c := &cs.bandwidthDemands[i]
-		from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]
+		from := &cs.bandwidthByBroker[c.sourceBroker]
+		to := &cs.bandwidthByBroker[c.broker]
 		if c.readsFromDisk {
 			read[c.sourceBroker] += c.fetchBytesPerSecond
 		}
@@ -242,7 +250,8 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 			DiskWrite: c.inboundCatchUp.bytesPerSecond, DiskRead: read[b],
 		}
 		if c.inboundCatchUp.bytesPerSecond > 0 { // Buffer in the page cache the fetched bytes that the disk cannot write yet.
-			all.NetworkIn, all.DiskWrite = all.NetworkIn-unused[b], all.DiskWrite-unused[b]
+			all.NetworkIn -= unused[b]
+			all.DiskWrite -= unused[b]
 			buffered := max(0, all.NetworkIn-max(0, c.spareDiskBytesPerSecond))
 			c.dirtyBytes += buffered * seconds
 			c.unreportedCatchUpBytes.DiskWrite -= buffered * seconds
@@ -274,7 +283,8 @@ func (cs *clusterSimulator) addToFetchStats(c *bandwidthDemand, counts ...*fetch
 			n.fetcherCount++
 		}
 	}
-	c.fetcherPool.lastBusyStepNumber, c.fetcher.lastBusyStepNumber = cs.stepNumber, cs.stepNumber
+	c.fetcherPool.lastBusyStepNumber = cs.stepNumber
+	c.fetcher.lastBusyStepNumber = cs.stepNumber
 }
 
 // recordCatchUpTraffic records the catch-up traffic since the previous call as extra broker load.

@@ -99,12 +99,14 @@ func (cs *clusterSimulator) addContention(topic int, c *Contention, step timespa
 		return
 	}
 	if c.RecordsByStream == nil {
-		c.Start, c.RecordsByStream = step.From, make([]float64, len(cs.StreamIndexesByTopic[topic]))
+		c.Start = step.From
+		c.RecordsByStream = make([]float64, len(cs.StreamIndexesByTopic[topic]))
 	}
 	records := 0.0
 	for k, i := range cs.StreamIndexesByTopic[topic] {
 		n := share * cs.regularLoad.ratesByStream[i] * step.To.Sub(step.From).Seconds()
-		c.RecordsByStream[k], records = c.RecordsByStream[k]+n, records+n
+		c.RecordsByStream[k] += n
+		records += n
 	}
 	c.DurationNanos += float64(step.To - step.From)
 	c.AffectedRecords += records

@@ -58,7 +58,8 @@ func divideBandwidthFairly(demands []bandwidthDemand) {
 // isThrottled reports whether a replication throttle, on the leader or the follower, limits the
 // replica's fetch rate.
 func (d *bandwidthDemand) isThrottled() bool {
-	leader, follower := d.budgets[leaderThrottleBudget], d.budgets[followerThrottleBudget]
+	leader := d.budgets[leaderThrottleBudget]
+	follower := d.budgets[followerThrottleBudget]
 	return leader != nil && min(leader.remainingBytesPerSecond, follower.remainingBytesPerSecond) <= d.fetchBytesPerSecond
 }
 
@@ -93,7 +94,8 @@ func (d *bandwidthDemand) grantFetchRateIncrement() {
 	d.fetchBytesPerSecond += d.fetchRateIncrement
 	for _, b := range d.budgets {
 		if b != nil {
-			b.remainingBytesPerSecond, b.competingReplicas = b.remainingBytesPerSecond-d.fetchRateIncrement, 0
+			b.remainingBytesPerSecond -= d.fetchRateIncrement
+			b.competingReplicas = 0
 		}
 	}
 }

@@ -90,14 +90,16 @@ func sortByDueTime(jobs []job) {
 
 // reassignmentJobs returns the jobs that move partitions of a cluster to other brokers.
 func (st *Stage) reassignmentJobs(clusterIndex int) (jobs []job) {
-	c, idOffset := &st.Cluster, kafka.BrokerID(st.Cluster.BrokerIDOffset(clusterIndex))
+	c := &st.Cluster
+	idOffset := kafka.BrokerID(st.Cluster.BrokerIDOffset(clusterIndex))
 	renumbered := func(brokers []kafka.BrokerID, by kafka.BrokerID) (other []kafka.BrokerID) {
 		for _, b := range brokers {
 			other = append(other, b+by)
 		}
 		return other
 	}
-	placed, topics := make([][]kafka.BrokerID, c.PartitionCount()), make([]int, c.PartitionCount())
+	placed := make([][]kafka.BrokerID, c.PartitionCount())
+	topics := make([]int, c.PartitionCount())
 	for p := range placed {
 		topics[p], _ = c.TopicOf(int32(p))
 		placed[p] = renumbered(c.Replicas(int32(p)), -idOffset)

@@ -53,7 +53,8 @@ func (cs *clusterSimulator) startOperator() {
 		}
 	}
 	slices.SortStableFunc(o.pendingRestarts, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	cs.operator, cs.operators[cs.clusterIndex] = o, o
+	cs.operator = o
+	cs.operators[cs.clusterIndex] = o
 }
 
 // pollOperator lets the operator observe the cluster from now on. It returns the time of the
@@ -103,11 +104,13 @@ func (cs *clusterSimulator) applyOperatorAction() {
 	case operator.ElectLeaders:
 		for _, b := range cs.brokers {
 			if o.isLeaderCandidate[b] && cs.hasController() {
-				o.hasLostLeadership[b], o.electionTimes[b] = false, append(o.electionTimes[b], cs.now)
+				o.hasLostLeadership[b] = false
+				o.electionTimes[b] = append(o.electionTimes[b], cs.now)
 			}
 		}
 	case operator.FinishRollingRestart:
-		cs.clusterOperations.RollingRestarts[o.action.TargetID].FinishedAt, o.restartFaults = cs.now.Sub(0), o.restartFaults[1:]
+		cs.clusterOperations.RollingRestarts[o.action.TargetID].FinishedAt = cs.now.Sub(0)
+		o.restartFaults = o.restartFaults[1:]
 	case operator.Wait, operator.StartBroker:
 	}
 	o.action = operator.Action{}
@@ -151,7 +154,8 @@ func (cs *clusterSimulator) replaceBroker(broker kafka.BrokerID) {
 			continue
 		}
 		if outage.At <= b.At {
-			b.At, b.Kind = outage.At, outage.Kind
+			b.At = outage.At
+			b.Kind = outage.Kind
 		}
 		if len(outage.Brokers) == 1 { // Otherwise the controllers stay down with the other brokers.
 			b.FailedControllerIDs = outage.FailedControllerIDs
@@ -183,7 +187,8 @@ func (cs *clusterSimulator) losesLastReplica(b *faults.BrokerFault) bool {
 // addFault adds a fault that the operator causes, and the catch-up that follows it. The end of the
 // catch-up finishes the given entries of ClusterOperations.Reassignments.
 func (cs *clusterSimulator) addFault(b *faults.BrokerFault, tasks []int) {
-	cs.faults, cs.regularLoad.validUntil = append(cs.faults, b), cs.now
+	cs.faults = append(cs.faults, b)
+	cs.regularLoad.validUntil = cs.now
 	if !b.NeedsCatchUp() {
 		return
 	}

@@ -40,15 +40,18 @@ func (cs *clusterSimulator) clusterStateForOperator() (s *operator.ClusterState,
 // global broker ID, and the time of the next change. A broker that shuts down cleanly leaves them at
 // once, and any other when its session expires or it registers again (docs/kafka.md A.8).
 func (cs *clusterSimulator) observeBrokers(s *operator.ClusterState) (isFenced []bool, validUntil sim.Time) {
-	isFenced, validUntil = make([]bool, len(cs.bandwidthByBroker)), sim.Never
+	isFenced = make([]bool, len(cs.bandwidthByBroker))
+	validUntil = sim.Never
 	for _, b := range cs.faults {
 		if !cs.isInCluster(b) {
 			continue
 		}
 		fencedAt := min(b.At.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.Cluster, b))
-		exitedAt, servingAt := b.At, servingAt(&cs.Cluster, b)
+		exitedAt := b.At
+		servingAt := servingAt(&cs.Cluster, b)
 		if b.Kind == scenario.BrokerStop {
-			fencedAt, exitedAt = b.At, b.At.Add(faults.ShutdownTime(&cs.Cluster, b.Brokers[0]))
+			fencedAt = b.At
+			exitedAt = b.At.Add(faults.ShutdownTime(&cs.Cluster, b.Brokers[0]))
 		}
 		for _, at := range []sim.Time{b.At, fencedAt, exitedAt, servingAt} {
 			if at > cs.now {
@@ -63,7 +66,8 @@ func (cs *clusterSimulator) observeBrokers(s *operator.ClusterState) (isFenced [
 			state = operator.Unready
 		}
 		for _, x := range b.Brokers {
-			isFenced[x], s.BrokerStates[x-cs.brokers[0]] = isFenced[x] || cs.now >= fencedAt, state
+			isFenced[x] = isFenced[x] || cs.now >= fencedAt
+			s.BrokerStates[x-cs.brokers[0]] = state
 		}
 	}
 	cs.markRemovedBrokers(s)
@@ -100,7 +104,8 @@ func (cs *clusterSimulator) observePartitions(s *operator.ClusterState, isFenced
 }
 
 func (cs *clusterSimulator) observePartition(s *operator.ClusterState, p int32, minISR int, isFenced []bool) {
-	o, replicas := cs.operator, cs.replicasByPartition[p]
+	o := cs.operator
+	replicas := cs.replicasByPartition[p]
 	isInISR := func(i int) bool {
 		return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil && !cs.hasLeftISRWhileCutOff(p, replicas[i])
 	}

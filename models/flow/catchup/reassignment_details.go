@@ -67,16 +67,19 @@ func (cs *clusterSimulator) recordJobDetails(j *job) {
 
 // copiedFraction returns the fraction of their logs that the new replicas of a started job hold.
 func (cs *clusterSimulator) copiedFraction(j *job) float64 {
-	total, missing := 0.0, 0.0
+	total := 0.0
+	missing := 0.0
 	for i := range j.moves {
 		t := &j.moves[i]
 		size := cs.logSize(t.Partition)
 		if t.StartedAt == sim.Never {
 			bytes := float64(size * float64(len(t.AddedBrokers())))
-			total, missing = total+bytes, missing+bytes
+			total += bytes
+			missing += bytes
 		}
 		for k := range t.replicas {
-			total, missing = total+size, missing+min(size, t.replicas[k].missingBytes)
+			total += size
+			missing += min(size, t.replicas[k].missingBytes)
 		}
 	}
 	return 1 - missing/max(total, 1)
@@ -90,7 +93,8 @@ func (cs *clusterSimulator) describeCopyLimit(j *job) string {
 		return ""
 	}
 	cluster := &cs.Spec.Clusters[cs.clusterIndex]
-	kind, slots := slices.Index(j.limits.secondsByBudget[:], seconds), ""
+	kind := slices.Index(j.limits.secondsByBudget[:], seconds)
+	slots := ""
 	if isLeaderBudget(kind) && j.limits.idleLeaderSeconds > seconds/2 { // More slots would let more leaders send.
 		slots = fmt.Sprintf("moves_per_broker: %d, which lets only some leaders send at a time, and by ",
 			*j.fault.Move.MovesPerBroker)

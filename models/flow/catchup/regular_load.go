@@ -31,7 +31,8 @@ func (cs *clusterSimulator) measureLoad() {
 	interval := max(min(SampleInterval, cs.Spec.Duration/minLoadSamples), cs.Spec.Duration/setup.LoadSamplesPerRun)
 	l.sampledAt = cs.now
 	l.validUntil = min(loadEnd, cs.nextConnectivityChange(), cs.NextObjectStoreChange(cs.now), cs.now.Add(interval))
-	l.bytesPerSecondByPartition, l.activeFaultByBroker = cs.PartitionWriteRates(cs.now), cs.activeFaultsByBrokerAt(cs.now)
+	l.bytesPerSecondByPartition = cs.PartitionWriteRates(cs.now)
+	l.activeFaultByBroker = cs.activeFaultsByBrokerAt(cs.now)
 	l.ratesByStream = l.ratesByStream[:0]
 	for i := range cs.Streams {
 		l.ratesByStream = append(l.ratesByStream, cs.Streams[i].RateAt(cs.now))
@@ -41,7 +42,9 @@ func (cs *clusterSimulator) measureLoad() {
 	}
 	for _, b := range cs.brokers {
 		c := &cs.bandwidthByBroker[b]
-		c.regularTraffic, c.hostedPartitions, c.isCatchingUp = load.Traffic{}, c.hostedPartitions[:0], false
+		c.regularTraffic = load.Traffic{}
+		c.hostedPartitions = c.hostedPartitions[:0]
+		c.isCatchingUp = false
 	}
 	for _, b := range cs.faults {
 		for _, at := range []sim.Time{b.At, fetchResumeTime(&cs.Cluster, b)} {
@@ -83,7 +86,8 @@ func (cs *clusterSimulator) computeRegularTraffic() {
 // gets at most half of the bandwidth that appends leave unused.
 func (cs *clusterSimulator) addCleanerTraffic() {
 	for b := 1; cs.KeysByTopic != nil && b <= cs.Cluster.BrokerCount(); b++ {
-		x, h := &cs.bandwidthByBroker[b], cs.Cluster.Broker(kafka.BrokerID(b)).Hardware
+		x := &cs.bandwidthByBroker[b]
+		h := cs.Cluster.Broker(kafka.BrokerID(b)).Hardware
 		t := cs.Load.CleanerTraffic(x.hostedPartitions)
 		x.regularTraffic.DiskWrite += min(t.DiskWriteEquivalent(h), max(0, float64(h.DiskWrite)-x.regularTraffic.DiskWrite)/2)
 	}
@@ -92,7 +96,8 @@ func (cs *clusterSimulator) addCleanerTraffic() {
 // logSize returns the current size of a partition's log on its leader in bytes, at least 1.
 func (cs *clusterSimulator) logSize(p int32) float64 {
 	l := &cs.regularLoad
-	start, end := l.logBytesAtStartAndEnd[0][p], l.logBytesAtStartAndEnd[1][p]
+	start := l.logBytesAtStartAndEnd[0][p]
+	end := l.logBytesAtStartAndEnd[1][p]
 	return max(1, start+(end-start)*float64(cs.now-l.sampledAt)/l.validityNanos)
 }
 

@@ -93,11 +93,13 @@ func (cs *clusterSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) b
 	if cs.operator == nil || cs.Spec.Topics[topic].Config.UncleanElection {
 		return false
 	}
-	failedLater, oneReturns := 0, false
+	failedLater := 0
+	oneReturns := false
 	for _, x := range cs.replicasByPartition[p] {
 		later := cs.regularLoad.activeFaultByBroker[x]
 		if later != nil && later.At > b.At && cs.findLaggingReplica(p, x) == nil {
-			failedLater, oneReturns = failedLater+1, oneReturns || later.Downtime != scenario.Forever && !later.LosesLogs()
+			failedLater++
+			oneReturns = oneReturns || later.Downtime != scenario.Forever && !later.LosesLogs()
 		}
 	}
 	return oneReturns && failedLater >= cs.Spec.Topics[topic].EffectiveMinISR()
@@ -114,7 +116,8 @@ func (cs *clusterSimulator) allReplicasLost(p int32, outages []*faults.BrokerFau
 // writableTimeFraction returns the fraction of a fault's duration in which a partition had enough replicas
 // to accept writes.
 func (cs *clusterSimulator) writableTimeFraction(p int32, b *faults.BrokerFault, outages []*faults.BrokerFault) float64 {
-	up, since := 0, b.At
+	up := 0
+	since := b.At
 	for _, x := range cs.replicasByPartition[p] {
 		if outages[x] == nil {
 			up++
@@ -123,7 +126,8 @@ func (cs *clusterSimulator) writableTimeFraction(p int32, b *faults.BrokerFault,
 		}
 	}
 	if b.Partition != nil {
-		up, since = cs.inSyncCountDuringPartition(b, p), b.At
+		up = cs.inSyncCountDuringPartition(b, p)
+		since = b.At
 	}
 	if cs.Faults.AcceptsWrites(p, up) {
 		return cs.writableFractionAfterFencing(p, b)

@@ -189,13 +189,16 @@ func (cs *clusterSimulator) startJob(j *job) {
 		j.moves = cs.partitionsToCatchUp(j)
 		j.brokerFault.StartCatchUp()
 	}
-	j.isStarted, j.lastMoveStartedAt, j.pendingMoveCount = true, cs.now, len(j.moves)
+	j.isStarted = true
+	j.lastMoveStartedAt = cs.now
+	j.pendingMoveCount = len(j.moves)
 	if j.fault != nil && j.fault.Move.MovesPerBroker != nil {
 		j.limiter = moves.NewLimiter[kafka.BrokerID](*j.fault.Move.MovesPerBroker)
 	}
 	for i := range j.moves {
 		t := &j.moves[i]
-		t.StartedAt, t.CompletedAt = sim.Never, sim.Never
+		t.StartedAt = sim.Never
+		t.CompletedAt = sim.Never
 		if j.limiter != nil {
 			j.limiter.Add(i, t.OldReplicas, t.NewReplicas)
 		} else {
@@ -208,7 +211,8 @@ func (cs *clusterSimulator) startJob(j *job) {
 // startMove starts to replicate one partition. The new replicas of a reassignment must fetch the
 // whole log.
 func (cs *clusterSimulator) startMove(j *job, t *partitionMove) {
-	t.StartedAt, j.lastMoveStartedAt = cs.now, cs.now
+	t.StartedAt = cs.now
+	j.lastMoveStartedAt = cs.now
 	if j.brokerFault == nil {
 		for _, b := range t.AddedBrokers() {
 			t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.Partition)})
@@ -279,7 +283,8 @@ func (cs *clusterSimulator) runStep(step time.Duration) {
 		if missing > 0 || j.brokerFault == nil && !cs.hasController() {
 			return
 		}
-		t.CompletedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1
+		t.CompletedAt = cs.now
+		j.pendingMoveCount--
 		if j.brokerFault == nil {
 			cs.Cluster.AddReassignment(t.Reassignment)
 			cs.changeReplicasAndUpdateTraffic(t.Partition, func() { cs.replicasByPartition[t.Partition] = t.NewReplicas })

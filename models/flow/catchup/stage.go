@@ -41,8 +41,10 @@ func (st *Stage) ClusterOperations() *tally.ClusterOperations { return &st.clust
 func (st *Stage) Simulate() {
 	st.Cluster.ClearReassignments()
 	st.Load.ClearExtra()
-	st.contentionByTopic, st.clusterOperations.Reassignments = nil, nil
-	st.clusterOperations.RollingRestarts, st.operators = nil, make([]*clusterOperator, len(st.Spec.Clusters))
+	st.contentionByTopic = nil
+	st.clusterOperations.Reassignments = nil
+	st.clusterOperations.RollingRestarts = nil
+	st.operators = make([]*clusterOperator, len(st.Spec.Clusters))
 	st.Faults.RestorePlannedDowntimes()
 	for clusterIndex := range st.Spec.Clusters {
 		st.simulateCluster(clusterIndex)

@@ -30,7 +30,9 @@ func (cs *clusterSimulator) restoreRemoteState(j *job, p int32, c *laggingReplic
 func (cs *clusterSimulator) needsRemoteState(p int32, missingBytes float64) bool {
 	const almostAll = 0.99 // The size of the log is interpolated.
 	topic, _ := cs.Cluster.TopicOf(p)
-	spec, rate, age := cs.SpecAt(cs.now), max(1, cs.regularLoad.bytesPerSecondByPartition[p]), cs.PriorUptime+cs.now.Sub(0)
+	spec := cs.SpecAt(cs.now)
+	rate := max(1, cs.regularLoad.bytesPerSecondByPartition[p])
+	age := cs.PriorUptime + cs.now.Sub(0)
 	return missingBytes >= almostAll*cs.logSize(p) &&
 		spec.LocalBytes(topic, rate, age, 1) < almostAll*spec.RetainedBytes(topic, rate, age, 1)
 }

@@ -87,7 +87,8 @@ func (c *simulator) recordShare(topic, number int) (share float64) {
 func (c *simulator) classifyPartitions() {
 	const levelsPerDoubling, minShare = 2, 1e-12
 	n := c.Cluster.PartitionCount()
-	c.classes, c.loads = make([]logClass, n), make([]compaction.Load, n)
+	c.classes = make([]logClass, n)
+	c.loads = make([]compaction.Load, n)
 	for p := range n {
 		topic, number := c.Cluster.TopicOf(int32(p))
 		c.classes[p].topic = topic
@@ -105,7 +106,8 @@ func (c *simulator) classifyPartitions() {
 
 // placementAt returns the replicas of each partition and the load of each broker at the given time.
 func (c *simulator) placementAt(seconds float64) (placement [][]kafka.BrokerID, loads []compaction.Load) {
-	placement, loads = slices.Clone(c.Cluster.Placement()), make([]compaction.Load, c.Cluster.BrokerCount())
+	placement = slices.Clone(c.Cluster.Placement())
+	loads = make([]compaction.Load, c.Cluster.BrokerCount())
 	for _, r := range slices.Backward(c.Cluster.Reassignments()[:c.Cluster.AppliedReassignmentCount()]) {
 		placement[r.Partition] = r.OldReplicas
 	}
@@ -130,7 +132,9 @@ func (c *simulator) loadFactorsOf(broker kafka.BrokerID, partitions []int32) fun
 		return nil
 	}
 	_, loads := c.placementAt(-1)
-	initial, factors, completed := loads[broker-1], compaction.Load{Cleaned: 1, All: 1}, 0
+	initial := loads[broker-1]
+	factors := compaction.Load{Cleaned: 1, All: 1}
+	completed := 0
 	return func(seconds float64) compaction.Load {
 		n := sort.Search(len(moves), func(i int) bool { return moves[i].CompletedAt.Seconds() > seconds })
 		if n == completed || initial.Cleaned == 0 {
@@ -147,7 +151,8 @@ func (c *simulator) loadFactorsOf(broker kafka.BrokerID, partitions []int32) fun
 				mean.Add(loads[b-1], c.loads[p].Cleaned/initial.Cleaned/float64(len(hosts)))
 			}
 		}
-		factors, completed = compaction.Load{Cleaned: mean.Cleaned / initial.Cleaned, All: mean.All / initial.All}, n
+		factors = compaction.Load{Cleaned: mean.Cleaned / initial.Cleaned, All: mean.All / initial.All}
+		completed = n
 		return factors
 	}
 }
@@ -203,7 +208,9 @@ func (c *simulator) simulateBroker(index int, partitions []int32) int {
 			b.StopsAt = f.At.Seconds()
 		}
 	}
-	shares, logs, counts := make([]float64, len(c.Streams)), map[logClass][]*compaction.Log{}, map[logClass]int{}
+	shares := make([]float64, len(c.Streams))
+	logs := map[logClass][]*compaction.Log{}
+	counts := map[logClass]int{}
 	for _, p := range partitions {
 		topic, number := c.Cluster.TopicOf(p)
 		for _, i := range c.StreamIndexesByTopic[topic] {
@@ -251,7 +258,9 @@ func (c *simulator) newLog(p int32) *compaction.Log {
 		l.KeyShare = 1 / min(float64(partitions), l.Keys.Count)
 	}
 	for _, i := range c.StreamIndexesByTopic[topic] {
-		s, in, total := &c.Streams[i], &c.result.recordsByStream[i], 0.0
+		s := &c.Streams[i]
+		in := &c.result.recordsByStream[i]
+		total := 0.0
 		l.Bytes.PriorRate += float64(in.PriorRate * s.FractionAt(number, -1) * float64(s.MeanRecordBytes))
 		for k := range c.steps {
 			total += float64((in.Totals[k+1] - in.Totals[k]) * s.FractionAt(number, c.stepStart(k)) * float64(s.MeanRecordBytes))

@@ -60,7 +60,8 @@ func (st *Stage) Utilization() float64 {
 func (st *Stage) DiscardIfOutdated() {
 	const tolerance = 0.02
 	for i := 0; st.history != nil && i < len(st.Streams); i++ {
-		s, assumed := &st.Streams[i], st.history.recordsByStream[i].Total()
+		s := &st.Streams[i]
+		assumed := st.history.recordsByStream[i].Total()
 		if st.IsCleaned(s.TopicIndex) && math.Abs(s.RecordsBetween(0, sim.Time(st.Spec.Duration))-assumed) > tolerance*assumed {
 			st.history = nil
 		}

@@ -54,7 +54,8 @@ func (r *Reader) MayRead(lag time.Duration) bool {
 func (r *Reader) BeginStep(now sim.Time) (pageCacheHorizon sim.Time) {
 	if r.load.Hardware == nil {
 		r.load = r.meanLoadOf(r.broker)
-		r.burstCredit, r.load.DiskReads = load.NewBurstCredit(r.load.Hardware), r.othersReads
+		r.burstCredit = load.NewBurstCredit(r.load.Hardware)
+		r.load.DiskReads = r.othersReads
 	}
 	r.pageCacheHorizon = r.load.PageCacheEvictionHorizon(r.pageCacheHorizon, now)
 	return r.pageCacheHorizon
@@ -66,7 +67,8 @@ func (r *Reader) Pause() { r.isReading = false }
 // Read reads up to the wanted bytes per second during a step, and returns how many the disks of all brokers
 // can deliver.
 func (r *Reader) Read(step timespan.Span, wanted float64) (capacity float64) {
-	seconds, brokers := step.To.Sub(step.From).Seconds(), float64(len(r.load.Brokers))
+	seconds := step.To.Sub(step.From).Seconds()
+	brokers := float64(len(r.load.Brokers))
 	traffic := r.load.TrafficAt(step.From, len(r.load.Brokers))
 	capacity = brokers * r.burstCredit.ReadCapacity(&traffic, r.load.Hardware, seconds)
 	capacity = max(capacity/2, capacity-brokers*r.load.BytesReadFromDisk(step.From, step.To)/seconds)
@@ -88,7 +90,8 @@ func (r *Reader) recordLoad(x timespan.Span, read float64, fits bool) {
 	}
 	s := &r.DiskReadLoads[len(r.DiskReadLoads)-1]
 	s.UsesSpareCapacity = s.UsesSpareCapacity && fits
-	before, more := s.To.Sub(s.From).Seconds(), x.To.Sub(x.From).Seconds()
+	before := s.To.Sub(s.From).Seconds()
+	more := x.To.Sub(x.From).Seconds()
 	s.UniformTraffic.DiskRead = (s.UniformTraffic.DiskRead*before + read*more) / (before + more)
 	s.To = x.To
 }

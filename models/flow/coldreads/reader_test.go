@@ -52,7 +52,8 @@ func TestOnlyReadsDuringOwnLagCompete(t *testing.T) {
 	r := newReader(t)
 	r.BeginStep(0)
 	r.Read(seconds(0, 10), 1e6)
-	own, other := []kafka.BrokerID{1, 2, 3}, []kafka.BrokerID{4}
+	own := []kafka.BrokerID{1, 2, 3}
+	other := []kafka.BrokerID{4}
 	got := r.CompetingReads([]load.Extra{
 		{Span: seconds(5, 15), Brokers: own}, // The group reads from disk itself.
 		{Span: seconds(20, 30), Brokers: own},

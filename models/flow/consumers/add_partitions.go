@@ -83,7 +83,8 @@ func (gg *groupGrowth) setAsideAddedPartitions(g *group) {
 		if gg.isCreated(g, int(p)) {
 			return false
 		}
-		g.partitions[p].unownedSince, gg.unwrittenPartitions = sim.Never, append(gg.unwrittenPartitions, p)
+		g.partitions[p].unownedSince = sim.Never
+		gg.unwrittenPartitions = append(gg.unwrittenPartitions, p)
 		return true
 	})
 }
@@ -129,7 +130,9 @@ func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
 		if x.ownerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.spec.Config) {
 			x.resetToLatest = way.NewPartitions
 		}
-		x.blockedSince, x.unownedSince, g.blockedPartitions = g.now, sim.Never, append(g.blockedPartitions, p)
+		x.blockedSince = g.now
+		x.unownedSince = sim.Never
+		g.blockedPartitions = append(g.blockedPartitions, p)
 		return true
 	})
 }

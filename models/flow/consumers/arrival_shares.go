@@ -20,14 +20,16 @@ type unevenArrivals struct {
 // avoidedRecords returns by how many records total, the stream's records since a partition was blocked, must be
 // reduced, so that the partition's current share of the rest is what it has received.
 func (g *group) avoidedRecords(s *consumedStream, x *groupPartition, now sim.Time, total float64) float64 {
-	blocked, extra := timespan.Span{From: x.blockedSince, To: now}, 0.0
+	blocked := timespan.Span{From: x.blockedSince, To: now}
+	extra := 0.0
 	if s.steered == nil {
 		s.steered = s.SteeredArrivals()
 	}
 	for i := range s.steered {
 		if s.steered[i].Overlaps(blocked) {
 			records, integrals := s.steered[i].ExtraRecords(x.partitionNumber, blocked)
-			extra, g.integralCount = extra+records, g.integralCount+integrals
+			extra += records
+			g.integralCount += integrals
 		}
 	}
 	if extra == 0 && (s.currentFractions == nil || s.Partitioning() != nil) {

@@ -90,16 +90,20 @@ func (s *autoscalerState) observeGroup(g *group) {
 	}
 	backlog, _ := g.totalLag(g.now)
 	seconds := g.now.Sub(s.lastObservedAt).Seconds()
-	v.RequestedMembers, v.ReadyMembers = s.desiredPodCount, g.spec.PodCountForConsumers(g.metrics.runningMemberCount)
+	v.RequestedMembers = s.desiredPodCount
+	v.ReadyMembers = g.spec.PodCountForConsumers(g.metrics.runningMemberCount)
 	v.OldestRecordAge = g.oldestRecordAge()
-	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
+	v.ProcessedRecordsPerSecond = 0
+	v.Utilization = 0
+	v.CPUUtilization = 0
 	if seconds > 0 && v.ReadyMembers > 0 {
 		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
 		perMember := v.ProcessedRecordsPerSecond / float64(g.metrics.runningMemberCount)
 		v.Utilization = min(1, perMember/g.maxThroughput(&member{slowdownFactor: g.meanSlowdownFactor()}))
 		v.CPUUtilization = g.spec.Autoscaler.CPUUsage(v.Utilization, min(1, perMember*g.cpuSecondsPerRecordAndThread()))
 	}
-	s.lastObservedAt, s.previousBacklogRecords = g.now, backlog
+	s.lastObservedAt = g.now
+	s.previousBacklogRecords = backlog
 	switch {
 	case s.offsetsByPartition == nil:
 	case s.needsPerPartitionOffsets || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:
@@ -122,10 +126,12 @@ func (g *group) meanSlowdownFactor() float64 {
 	if !g.hasBeenSlowed {
 		return 1
 	}
-	sum, count := 0.0, 0.0
+	sum := 0.0
+	count := 0.0
 	for i := range g.members {
 		if g.membership.Members[i].Up {
-			sum, count = sum+g.members[i].slowdownFactor, count+1
+			sum += g.members[i].slowdownFactor
+			count++
 		}
 	}
 	return max(1, sum/max(1, count))
@@ -154,7 +160,10 @@ func (s *autoscalerState) observeOffsets(g *group) {
 // observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's
 // partitions are g.Partitions[from:to].
 func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
-	end, rate, uneven := 0.0, 0.0, false // Sum the end offset and records/s per partition over the producers without keys.
+	// Sum the end offset and records/s per partition over the producers without keys.
+	end := 0.0
+	rate := 0.0
+	uneven := false
 	for k := range g.streams {
 		x := &g.streams[k]
 		s.ratesByStream[k] = x.unabortedRateAt(g.now)
@@ -168,7 +177,9 @@ func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 		}
 	}
 	for p := from; p < to; p++ {
-		x, end, rate := &g.partitions[p], end, rate
+		x := &g.partitions[p]
+		end := end
+		rate := rate
 		for k := 0; uneven && k < len(g.streams); k++ {
 			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.PartitionFractions() != nil {
 				end += stream.currentFractionOfPartition(x.partitionNumber) * s.arrivedRecordsByStream[k]
@@ -197,7 +208,8 @@ func (st *Stage) ScalingDecisions() []result.Decision {
 // observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
 // partitions. It is a faster form of observeOffsets.
 func (s *autoscalerState) observeTotalOffsets(g *group) {
-	end, behind := 0.0, 0.0
+	end := 0.0
+	behind := 0.0
 	for k := range g.streams {
 		behind += g.commitTracker.uncommittedRecords(g, k, g.now)
 		end += s.arrivedRecordsByStream[k]

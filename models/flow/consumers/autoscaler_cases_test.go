@@ -108,10 +108,12 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 		g := parseAndSimulateGroup(t, autoscaledScenario, "consumers.g.autoscaler",
 			"{kind: keda, min: 1, max: 100, lag_threshold: "+c.threshold+"}", "consumers.g.members", "25",
 			"producers.p.rate", "100k/s", "consumers.g.processing.time", "0.01 ms")
-		seen, evaluations := 0.0, 0.0
+		seen := 0.0
+		evaluations := 0.0
 		for _, e := range g.autoscaler.decisionHistory {
 			if e.At > 10*time.Minute || c.threshold == "10" {
-				seen, evaluations = seen+e.MetricValue, evaluations+1
+				seen += e.MetricValue
+				evaluations++
 			}
 		}
 		if c.threshold == "10000" && evaluations > 0 && (!(seen/evaluations >= 0.8*250_000 && seen/evaluations <= 1.2*250_000)) {

@@ -66,7 +66,8 @@ func TestTargetTrackingScalesWithLoad(t *testing.T) {
 	if g.metrics.LagTime.Max() > int64(time.Minute) {
 		t.Errorf("readers were %v behind", time.Duration(g.metrics.LagTime.Max()))
 	}
-	most, last := 0, g.desiredMemberCount()
+	most := 0
+	last := g.desiredMemberCount()
 	for _, e := range g.autoscaler.decisionHistory {
 		most = max(most, e.Members)
 	}

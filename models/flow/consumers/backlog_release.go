@@ -109,15 +109,18 @@ func (a *unevenArrivals) addFlushes(
 		for n < len(rest) && rest[n]-rest[0] < setup.ShortestGroupStep {
 			n++
 		}
-		start, share := f.StallEnd.Add(rest[0]), float64(n)/float64(len(f.Delays))
+		start := f.StallEnd.Add(rest[0])
+		share := float64(n) / float64(len(f.Delays))
 		x := flush{records: held, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
 		x.records.Count *= share
 		x.records.From = min(held.To, max(held.From, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.Delays) {
-			x.withheldShare, x.withheldSince = share, g.now
+			x.withheldShare = share
+			x.withheldSince = g.now
 			a.withhold(g, held.Partition, share)
 		}
-		a.flushes, rest = append(a.flushes, x), rest[n:]
+		a.flushes = append(a.flushes, x)
+		rest = rest[n:]
 	}
 }
 
@@ -153,7 +156,8 @@ func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
 
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (a *unevenArrivals) deliverFlushes(g *group) {
-	hasDelivered, flushTime := false, time.Duration(0)
+	hasDelivered := false
+	flushTime := time.Duration(0)
 	var starts []sim.Time      // when each instance begins to send to each partition
 	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
 	latest := latestFlushStart(a.flushes, g.now)
@@ -168,12 +172,14 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 			starts = append(starts, f.span.From.Add(d-f.delays[0]))
 		}
 		f.delays = nil
-		sent, isSpread := f.records, remainingTime > setup.ShortestGroupStep || f.hasBegun
+		sent := f.records
+		isSpread := remainingTime > setup.ShortestGroupStep || f.hasBegun
 		f.records.Count = 0
 		if f.span.To > g.now {
 			f.records.Count = sent.Count
 			sent, f.records = f.records.Split(sent.Count * float64(g.now-f.span.From) / float64(f.span.To-f.span.From))
-			f.span.From, f.hasBegun = g.now, true
+			f.span.From = g.now
+			f.hasBegun = true
 		}
 		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.From)) {
 			spread = append(spread, sent)
@@ -186,7 +192,8 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 			sent, spread = first, append(spread, rest)
 		}
 		if g.deliver(sent) {
-			hasDelivered, flushTime = true, max(flushTime, remainingTime)
+			hasDelivered = true
+			flushTime = max(flushTime, remainingTime)
 		}
 	}
 	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.Count <= 0 })
@@ -243,6 +250,7 @@ func (g *group) deliver(records backlog.Range) bool {
 	m := &g.members[x.ownerIndex]
 	m.brokerBacklog.Add(records)
 	g.awaitFullBatch(m)
-	m.isDrainingWriteStall, g.identical.isStale = true, true
+	m.isDrainingWriteStall = true
+	g.identical.isStale = true
 	return true
 }

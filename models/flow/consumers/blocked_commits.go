@@ -20,16 +20,19 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 		len(st.Faults.BrokerFaults()) == 0 {
 		return
 	}
-	periods, replicas := st.Incidents.CoordinatorPeriods(g.spec), st.Incidents.OffsetsReplicasOf(g.spec)
+	periods := st.Incidents.CoordinatorPeriods(g.spec)
+	replicas := st.Incidents.OffsetsReplicasOf(g.spec)
 	config := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g.spec)].Config
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
 		coordinator := periods[slices.IndexFunc(periods, func(p incidents.CoordinatorPeriod) bool { return b.At <= p.To })].Broker
-		delay, cause := time.Duration(0), wait.SyncCommit
+		delay := time.Duration(0)
+		cause := wait.SyncCommit
 		switch {
 		case b.Partition != nil || b.Kind == scenario.BrokerStop:
 		case slices.Contains(b.Brokers, coordinator):
-			delay, cause = g.commitWaitForFailedCoordinator(b, config.SessionTimeout), wait.RequestTimeout
+			delay = g.commitWaitForFailedCoordinator(b, config.SessionTimeout)
+			cause = wait.RequestTimeout
 		case b.AffectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
 			delay = g.commitWaitForFailedFollower(b, config)
 		}
@@ -76,7 +79,8 @@ func (g *group) blockNextCommits(until sim.Time, cause wait.Event) {
 	g.commitsBlockedUntil = until
 	for i := range g.members {
 		m := &g.members[i]
-		records, delay := g.arrivalsBetween(m, g.now, until), until.Sub(g.now)
+		records := g.arrivalsBetween(m, g.now, until)
+		delay := until.Sub(g.now)
 		first := g.now.Add(timespan.Scale(delay, 1/max(1, records)) + g.spec.Processing.Time)
 		if m.pollRecordCount > 0 {
 			first = max(g.now, m.pollEnd)

@@ -78,21 +78,24 @@ func RetryResolution(failures float64, queues int, blocked, run time.Duration) (
 func (b *blockingRetries) prepare(g *group) {
 	f := &g.failing
 	b.queues = make([]retryQueue, RetryQueueCount(g.spec, len(g.partitions)))
-	failures, run := f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), g.timeline.runEnd.Sub(0)
+	failures := f.policy.Share * g.recordsBetween(0, g.timeline.loadEnd)
+	run := g.timeline.runEnd.Sub(0)
 	b.failuresPerEvent, b.minStepLength = RetryResolution(failures, len(b.queues), f.schedule.Duration, run)
 	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
 		b.queues[i] = retryQueue{recordsUntilFailure: b.drawFailureGap(f) - 1, sleep: retrySleep{missedPollAt: sim.Never}}
 	}
-	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.members)), make([]float64, len(g.streams))
+	b.budgets = make([]memberBudget, len(g.members))
+	b.peakRateByStream = make([]float64, len(g.streams))
 }
 
 // drawFailureGap returns the number of records from one simulated failure to the next. For merged
 // failures it is the sum of their gaps, which is nearly normal from maxSummedGaps on.
 func (b *blockingRetries) drawFailureGap(f *failingRecords) (records float64) {
 	const maxSummedGaps = 16
-	n, p := b.failuresPerEvent, f.policy.Share
+	n := b.failuresPerEvent
+	p := f.policy.Share
 	if n > maxSummedGaps {
 		return max(n, (n+float64(f.random.Norm()*math.Sqrt(n*(1-p))))/p)
 	}
@@ -104,7 +107,8 @@ func (b *blockingRetries) drawFailureGap(f *failingRecords) (records float64) {
 
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
 func (b *blockingRetries) beginRetries(g *group, queue int32, at sim.Time, s *retry.Schedule) {
-	f, q := &g.failing, &b.queues[queue]
+	f := &g.failing
+	q := &b.queues[queue]
 	q.retryEnd = g.timeline.runEnd.Add(time.Second)
 	if seconds := s.Duration.Seconds() * b.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
 		q.retryEnd = at.Add(timespan.Scale(s.Duration, b.failuresPerEvent))
@@ -188,11 +192,14 @@ func (b *blockingRetries) endStep(g *group, next sim.Time) {
 // their backlog, from their owners to the held partitions.
 func (b *blockingRetries) holdPartitionsThatWillFail(g *group, seconds float64) {
 	for p := range g.partitions {
-		x, q := &g.partitions[p], &b.queues[p]
+		x := &g.partitions[p]
+		q := &b.queues[p]
 		if x.blockedSince != sim.Never || !g.isConsuming(x.ownerIndex) {
 			continue
 		}
-		m, records, share := &g.members[x.ownerIndex], b.recordsOfQueue(g, p, g.arrivalsByStream), 0.0
+		m := &g.members[x.ownerIndex]
+		records := b.recordsOfQueue(g, p, g.arrivalsByStream)
+		share := 0.0
 		if m.isLagging {
 			share = g.partitionFractionOfMember(int32(p), m)
 			records = min(records+float64(share*m.queuedRecords()), share*seconds*g.maxThroughput(m))
@@ -206,8 +213,10 @@ func (b *blockingRetries) holdPartitionsThatWillFail(g *group, seconds float64) 
 			x.backlog = m.brokerBacklog.RemovePartition(int32(p), share, x.backlog)
 		}
 		g.adjustMemberShares(int32(p), x.ownerIndex, -1)
-		x.blockedSince, q.isHeld = g.now, true
-		g.blockedPartitions, b.heldCount = append(g.blockedPartitions, int32(p)), b.heldCount+1
+		x.blockedSince = g.now
+		q.isHeld = true
+		g.blockedPartitions = append(g.blockedPartitions, int32(p))
+		b.heldCount++
 	}
 }
 
@@ -221,9 +230,12 @@ func (b *blockingRetries) keepsBlocked(g *group, p int32) bool {
 	q := &b.queues[p]
 	isHeld := x.resetToLatest == way.None && (q.isHeld || g.blockedBacklog(p, g.now) > q.recordsUntilFailure)
 	if isHeld && !q.isHeld {
-		q.isHeld, b.heldCount = true, b.heldCount+1
+		q.isHeld = true
+		b.heldCount++
 	} else if !isHeld && q.isHeld {
-		q.isHeld, q.retryEnd, b.heldCount = false, 0, b.heldCount-1
+		q.isHeld = false
+		q.retryEnd = 0
+		b.heldCount--
 	}
 	return q.isHeld
 }
@@ -244,7 +256,8 @@ func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 		return
 	}
 	b.computeMemberBudgets(g, next.Sub(g.now).Seconds())
-	undelayed, n := 0.0, len(g.blockedPartitions)
+	undelayed := 0.0
+	n := len(g.blockedPartitions)
 	first := g.failing.random.IntN(n) // Vary the order, because the first partitions may use up the budget.
 	for i := range n {
 		if p := g.blockedPartitions[(first+i)%n]; b.canProcessHeldPartition(g, p) {
@@ -256,7 +269,8 @@ func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 		g.metrics.lagFreeLoadHistogram.Add(g.recordsBetween(g.now, next)/next.Sub(g.now).Seconds(), 0, undelayed)
 	}
 	for _, i := range g.laggingMembers { // The time spent on held partitions delays the member's current poll.
-		m, x := &g.members[i], &b.budgets[i]
+		m := &g.members[i]
+		x := &b.budgets[i]
 		if m.pollRecordCount > 0 {
 			m.pollEnd = m.pollEnd.Add(time.Duration((x.startSeconds - x.seconds) * float64(time.Second)))
 		}
@@ -266,7 +280,9 @@ func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 		if len(x.backlog) > 0 || x.blockedSince != next || !b.canProcessHeldPartition(g, p) {
 			return false
 		}
-		x.blockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
+		x.blockedSince = sim.Never
+		b.queues[p].isHeld = false
+		b.heldCount--
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})
@@ -290,31 +306,39 @@ func (b *blockingRetries) computeMemberBudgets(g *group, seconds float64) {
 		}
 	}
 	for i := range b.budgets {
-		m, x := &g.members[i], &b.budgets[i]
+		m := &g.members[i]
+		x := &b.budgets[i]
 		if x.heldRecords == 0 {
 			continue
 		}
-		other, throughput := g.recordsArrivingFor(m), g.maxThroughput(m)
+		other := g.recordsArrivingFor(m)
+		throughput := g.maxThroughput(m)
 		share := x.heldRecords / (x.heldRecords + other)
 		if m.unprocessedRecords() <= backlog.Epsilon {
 			share = max(share, 1-other/(throughput*seconds))
 		}
-		x.seconds, x.startSeconds, x.speed = share*seconds, share*seconds, share*throughput
+		x.seconds = share * seconds
+		x.startSeconds = share * seconds
+		x.speed = share * throughput
 	}
 }
 
 // processHeldPartition processes a held partition's records in order until next. It returns the
 // number of records that did not wait.
 func (b *blockingRetries) processHeldPartition(g *group, p int32, next sim.Time) (undelayed float64) {
-	f, x := &g.failing, &g.partitions[p]
-	q, budget, throughput := &b.queues[p], &b.budgets[x.ownerIndex], g.maxThroughput(&g.members[x.ownerIndex])
+	f := &g.failing
+	x := &g.partitions[p]
+	q := &b.queues[p]
+	budget := &b.budgets[x.ownerIndex]
+	throughput := g.maxThroughput(&g.members[x.ownerIndex])
 	g.metrics.endRebalancePause(x, g.now)
 	if x.blockedSince < next {
 		x.backlog = backlog.Extend(x.backlog, backlog.Range{
 			Count: g.arrivedWhileBlocked(p, next), Partition: p,
 			From: min(next, max(x.blockedSince, x.earliestAppendTime)), To: next,
 		})
-		x.blockedSince, x.baselineInFlightRecords = next, 0
+		x.blockedSince = next
+		x.baselineInFlightRecords = 0
 	}
 	if backlog.OldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
 		q.retryEnd = 0
@@ -327,7 +351,9 @@ func (b *blockingRetries) processHeldPartition(g *group, p int32, next sim.Time)
 			done++
 		case q.recordsUntilFailure <= backlog.Epsilon && !l.Redelivered:
 			b.beginRetries(g, p, max(at, l.From), &f.schedule)
-			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.From, b.drawFailureGap(f)
+			at = q.retryEnd
+			q.failingRecordTime = l.From
+			q.recordsUntilFailure = b.drawFailureGap(f)
 			f.counts.retried += b.failuresPerEvent
 		default:
 			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)
@@ -355,7 +381,8 @@ const NegligibleWait = time.Millisecond
 func (b *blockingRetries) processHeldRange(
 	g *group, l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
 ) (end sim.Time, records float64, hadToWait bool) {
-	records, wait := min(l.Count, limit), at.Sub(l.From)
+	records = min(l.Count, limit)
+	wait := at.Sub(l.From)
 	if gain := l.To.Sub(l.From).Seconds()/l.Count - 1/speed; wait > NegligibleWait && gain > 0 {
 		records = min(records, max(1, wait.Seconds()/gain))
 	}

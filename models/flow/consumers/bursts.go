@@ -43,7 +43,8 @@ func (b *groupBursts) notePoll(g *group, m *member) {
 // replayBursts determines the lag that bursts cause in a group that has finished, and the bursts of its output. Those
 // are its own polls while it lags. At other times, it passes on the bursts of its input.
 func (st *Stage) replayBursts(g *group) {
-	b, polls := &g.bursts, g.bursts.polls.Polls
+	b := &g.bursts
+	polls := g.bursts.polls.Polls
 	if writes := st.burstsOfInput(g); len(writes) > 0 && !g.spec.IsShareGroup() {
 		read := b.read(g, writes)
 		polls = append(polls, slices.DeleteFunc(read, func(p bursts.Poll) bool { return g.forwardBacklog.IsLaggingAt(p.To) })...)
@@ -72,10 +73,12 @@ func (b *groupBursts) read(g *group, writes []bursts.Write) []bursts.Poll {
 	if g.linkRoundTrip > 0 && g.quota.linkLimits != nil { // A fetch returns its records when all of them have crossed the link.
 		link := reader
 		link.RecordsPerPoll = max(1, float64(len(g.partitions))*float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes)
-		link.RecordsPerSecond, reader.FetchTime = g.quota.linkLimits[0].MaxRecordsPerSecond, 0
+		link.RecordsPerSecond = g.quota.linkLimits[0].MaxRecordsPerSecond
+		reader.FetchTime = 0
 		fetched = bursts.WritesOf(link.Read(writes), 0)
 	}
-	polls, phase := reader.Read(fetched), sim.Time(g.metrics.random.UniformDuration(0, setup.ShortestGroupStep))
+	polls := reader.Read(fetched)
+	phase := sim.Time(g.metrics.random.UniformDuration(0, setup.ShortestGroupStep))
 	b.peak = bursts.PeakOf(writes, polls, func(at sim.Time) sim.Time {
 		return at.Add(setup.ShortestGroupStep) - (at+phase)%sim.Time(setup.ShortestGroupStep)
 	})
@@ -88,7 +91,8 @@ func (st *Stage) burstsOfInput(g *group) (writes []bursts.Write) {
 	for k := range g.streams {
 		s := g.streams[k].Stream
 		if i := s.ForwardingGroupIndex; i != setup.NoIndex && st.groups[i] != nil && !slices.Contains(forwarders, i) {
-			forwarders, writes = append(forwarders, i), append(writes, st.groups[i].bursts.output...)
+			forwarders = append(forwarders, i)
+			writes = append(writes, st.groups[i].bursts.output...)
 		} else if st.IsRelayed(s) && s.Delay() != nil {
 			writes = append(writes, st.burstsOfRelay(s)...)
 		}
@@ -107,7 +111,8 @@ func (st *Stage) burstsOfRelay(s *recordstream.Stream) []bursts.Write {
 		if x.Repeated > 0 {
 			writes = append(writes, bursts.Write{At: x.From, Records: x.Repeated})
 		} else if x.From >= end && x.Length() <= setup.ShortestGroupStep {
-			writes, end = append(writes, bursts.Write{At: x.From, Records: s.RecordsBetween(x.From, x.To)}), x.To
+			writes = append(writes, bursts.Write{At: x.From, Records: s.RecordsBetween(x.From, x.To)})
+			end = x.To
 		}
 	}
 	slices.SortStableFunc(writes, func(a, b bursts.Write) int { return cmp.Compare(a.At, b.At) })

@@ -27,7 +27,8 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 		g := parseAndSimulateGroup(t, text, sets...)
 		// The group has caught up once its lag stays below one second's worth of records.
 		for i := len(g.metrics.lagSeries) - 1; i >= 0 && g.metrics.lagSeries[i].LagRecords < 1e6; i-- {
-			after, caughtUp = time.Duration(i)*g.metrics.timeSeriesInterval-restartAt, true
+			after = time.Duration(i)*g.metrics.timeSeriesInterval - restartAt
+			caughtUp = true
 		}
 		return after, caughtUp
 	}

@@ -50,7 +50,8 @@ func (st *Stage) ApplyCacheEviction() error {
 
 // hadLagDuring reports whether the group had any lag during the given period or just after it.
 func (gm *groupMetrics) hadLagDuring(x timespan.Span) bool {
-	from, to := int(x.From.Sub(0)/gm.timeSeriesInterval), int(x.To.Sub(0)/gm.timeSeriesInterval)+2
+	from := int(x.From.Sub(0) / gm.timeSeriesInterval)
+	to := int(x.To.Sub(0)/gm.timeSeriesInterval) + 2
 	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))], func(p LagPoint) bool {
 		return p.OldestRecordAge > 0
 	})
@@ -62,12 +63,15 @@ func (g *group) applyDiskReads(next sim.Time) {
 	if !g.coldReads.MayRead(g.metrics.maxLagSinceLastPoint.OldestRecordAge) {
 		return
 	}
-	horizon, wanted, readers := g.coldReads.BeginStep(g.now), 0.0, 0.0
+	horizon := g.coldReads.BeginStep(g.now)
+	wanted := 0.0
+	readers := 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		m.diskSecondsPerRecord = 0
 		if g.readsFromDisk(m, horizon) {
-			readers, wanted = readers+1, wanted+g.meanRecordBytes*g.maxThroughput(m)
+			readers++
+			wanted += g.meanRecordBytes * g.maxThroughput(m)
 		}
 	}
 	allowed, _ := g.quota.maxRate(g.now, next)

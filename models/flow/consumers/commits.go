@@ -38,7 +38,8 @@ func (c *commitTracker) rebuild(g *group) {
 		slices.SortFunc(c.membersByCommitPhase, func(a, b int32) int {
 			return cmp.Or(int(g.members[a].commitPhase-g.members[b].commitPhase), int(a-b))
 		})
-		c.sumsByStream, c.lastQueryPhase = make([]commitSums, len(g.streams)), sim.Never
+		c.sumsByStream = make([]commitSums, len(g.streams))
+		c.lastQueryPhase = sim.Never
 	}
 	for k := range c.sumsByStream {
 		s := &c.sumsByStream[k]

@@ -59,7 +59,9 @@ func (r *compactedReader) compactedParts(l *backlog.Range, m *member) []rangePar
 
 // partOfTopic returns the zero value unless the range starts with compacted records of the topic.
 func (r *compactedReader) partOfTopic(l *backlog.Range, m *member, topic int) (part rangePart) {
-	g, keys, records := r.group, 0.0, 0.0
+	g := r.group
+	keys := 0.0
+	records := 0.0
 	candidates := g.partitions
 	if l.Partition != backlog.AllPartitions {
 		candidates = candidates[l.Partition:][:1]
@@ -80,7 +82,8 @@ func (r *compactedReader) partOfTopic(l *backlog.Range, m *member, topic int) (p
 		if part.checkpoint <= l.From.Add(time.Microsecond).Seconds() {
 			return rangePart{}
 		}
-		keys, records = keys+log.KeyShare, records+log.Bytes.Total()/log.Keys.RecordBytes/log.TopicRecords.Total()
+		keys += log.KeyShare
+		records += log.Bytes.Total() / log.Keys.RecordBytes / log.TopicRecords.Total()
 		part.keyDensity = keys / records
 	}
 	return part
@@ -88,7 +91,8 @@ func (r *compactedReader) partOfTopic(l *backlog.Range, m *member, topic int) (p
 
 // superseded returns how many of the first offsets of a range hold a removed record of the part's topic.
 func (p *rangePart) superseded(l *backlog.Range, offsets float64) float64 {
-	from, seconds := l.From.Seconds(), l.To.Sub(l.From).Seconds()
+	from := l.From.Seconds()
+	seconds := l.To.Sub(l.From).Seconds()
 	to := min(p.checkpoint, from+seconds*offsets/l.Count)
 	removed := max(0, 1-float64(p.keyDensity*p.log.Survival(from, to, p.checkpoint)))
 	return float64(l.Count * (to - from) / seconds * p.fraction * removed)
@@ -144,7 +148,8 @@ func (r *compactedReader) read(l backlog.Range, m *member, count float64) (first
 }
 
 func (r *compactedReader) countSuperseded(l *backlog.Range, m *member, p *rangePart, offsets float64) float64 {
-	n, gone := p.superseded(l, offsets), *l
+	n := p.superseded(l, offsets)
+	gone := *l
 	gone.Count = n * r.group.metrics.identicalMemberCount
 	r.group.attributeRecordsToStreams(&gone, m, p.topic, func(e *UnprocessedRecords, amount float64) { e.superseded += amount })
 	return n

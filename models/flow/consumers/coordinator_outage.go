@@ -51,7 +51,8 @@ func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *group, v *rebalan
 	if !ok || v.CommitAt != sim.Never {
 		return
 	}
-	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	x := &g.partitions[v.Partition]
+	m := &g.members[v.Member]
 	m.lostPartitionsAt = v.At
 	uncommitted := timespan.Span{From: max(0, m.lastCommitTime(g, outage.From)), To: processedUntil}
 	if !c.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
@@ -76,7 +77,8 @@ func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *group, v *rebalan
 // finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
 // progress (AbstractCoordinator.ensureCoordinatorReady).
 func (c *groupConnectivity) processReassignedPartitions(g *group, member int32, outage timespan.Span) {
-	m, client := &g.members[member], &g.membership.Members[member]
+	m := &g.members[member]
+	client := &g.membership.Members[member]
 	if !g.rules.FetchesOnlyInPoll || g.spec.IsShareGroup() || !client.Up || client.Paused || g.isHung(member) {
 		return
 	}

@@ -35,7 +35,8 @@ func (g *group) recordExpired(x *groupPartition, during timespan.Span) {
 	p := &g.metrics.deliveryProgress
 	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.Span == during })
 	if i < 0 {
-		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
+		i = len(p.expiryPeriods)
+		p.expiryPeriods = append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
 	}
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
@@ -91,7 +92,8 @@ func (p *deliveryProgress) appendTimeSeriesPoint(g *group, point, now sim.Time) 
 		p.latestCountsByTopic[t] += scale * n
 	}
 	p.countsByPointAndTopic = append(p.countsByPointAndTopic, p.latestCountsByTopic...)
-	p.latestPointAt, p.maxRunningMembers = point, g.metrics.runningMemberCount
+	p.latestPointAt = point
+	p.maxRunningMembers = g.metrics.runningMemberCount
 }
 
 // processedByTopic counts the records of each topic that the group has processed by now: all that
@@ -125,7 +127,8 @@ func (g *group) subtractBacklog(processed []float64, now sim.Time) {
 	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
 		return
 	}
-	recent, weights := make([]float64, len(processed)), make([]float64, len(processed))
+	recent := make([]float64, len(processed))
+	weights := make([]float64, len(processed))
 	for k := range g.streams {
 		recent[k] = g.streams[k].unabortedRecordsBetween(max(0, g.now.Add(-g.oldestRecordAge())), now) + backlog.Epsilon
 	}

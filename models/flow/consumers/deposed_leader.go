@@ -59,7 +59,8 @@ func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *group)
 // the partitions of those that find the new leader. It reports whether all members have found it.
 func (r *metadataRefresher) refresh(g *group) (isDone bool) {
 	p := r.partition
-	leaders, stalled := make([][]kafka.BrokerID, len(g.members)), make([][]*groupPartition, len(g.members))
+	leaders := make([][]kafka.BrokerID, len(g.members))
+	stalled := make([][]*groupPartition, len(g.members))
 	isDone = true
 	for i := range g.partitions {
 		x := &g.partitions[i]

@@ -90,7 +90,9 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
 		return
 	}
-	job, rate, loadEnd := g.spec.Processing.Time, 0.0, g.timeline.loadEnd
+	job := g.spec.Processing.Time
+	rate := 0.0
+	loadEnd := g.timeline.loadEnd
 	for k := range g.streams {
 		rate += g.streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
 	}
@@ -99,7 +101,8 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 		return
 	}
 	d.random = rng.New(seed, "group/"+g.spec.Name, "drawn arrivals")
-	sources, longestWait := make([]arrivalSource, len(g.streams)), time.Duration(0)
+	sources := make([]arrivalSource, len(g.streams))
+	longestWait := time.Duration(0)
 	for k := range sources {
 		sources[k] = d.newSource(g, &g.streams[k])
 		longestWait = max(longestWait, sources[k].waitAfterRun)
@@ -118,7 +121,8 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}
-	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.members))
+	d.sources = sources
+	d.rangesByMember = make([][]backlog.Range, len(g.members))
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
@@ -141,7 +145,9 @@ func (g *group) typicalRate() (rate float64) {
 // chance. Runs are the jobs of an M/D/1 queue. Its waits are about exponential (Kingman's heavy-traffic
 // approximation), so the longest of n waits is ln n times their mean.
 func (g *group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time.Duration {
-	job, rate, runLength := g.secondsPerRecord(&member{slowdownFactor: 1}), g.typicalRate(), 0.0
+	job := g.secondsPerRecord(&member{slowdownFactor: 1})
+	rate := g.typicalRate()
+	runLength := 0.0
 	load := rate * job / g.activeMemberCount()
 	if load <= 0 || load >= 1 { // The backlog of an overloaded group is not random.
 		return 0
@@ -149,7 +155,8 @@ func (g *group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time
 	for k := range sources {
 		runLength += sources[k].runLength * g.streams[k].TypicalRate / rate
 	}
-	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
+	meanWait := runLength * job * load / (2 * (1 - load))
+	runs := rate * loadEnd.Sub(0).Seconds() / runLength
 	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
@@ -296,7 +303,8 @@ func (d *drawnArrivals) drawRuns(g *group, k int, step timespan.Span) {
 			run := d.currentRun(g, &d.sources[k], k, i)
 			var first backlog.Range
 			first, rest = rest.Split(min(rest.Count, run.remainingRecords))
-			first.Partition, run.remainingRecords = run.partition, run.remainingRecords-first.Count
+			first.Partition = run.partition
+			run.remainingRecords -= first.Count
 			d.deliver(g, first)
 		}
 	}
@@ -304,7 +312,8 @@ func (d *drawnArrivals) drawRuns(g *group, k int, step timespan.Span) {
 
 // spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
 func (d *drawnArrivals) spreadEvenly(g *group, k int, step timespan.Span) {
-	s, records := &g.streams[k], g.arrivalsByStream[k]
+	s := &g.streams[k]
+	records := g.arrivalsByStream[k]
 	for _, i := range g.laggingMembers {
 		l := backlog.Range{
 			Count: records * g.members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
@@ -322,11 +331,13 @@ func (d *drawnArrivals) spreadEvenly(g *group, k int, step timespan.Span) {
 
 // currentRun returns the run of a producer instance, and starts a new one if the last has ended.
 func (d *drawnArrivals) currentRun(g *group, s *arrivalSource, k, instance int) *stickyRun {
-	stream, run := &g.streams[k], &s.instances[instance]
+	stream := &g.streams[k]
+	run := &s.instances[instance]
 	if run.remainingRecords > backlog.Epsilon {
 		return run
 	}
-	draw, number := d.random.Float64(), 0
+	draw := d.random.Float64()
+	number := 0
 	for ; number < g.growth.createdPartitionCountOf(stream)-1; number++ {
 		draw -= stream.currentFractionOfPartition(number)
 		if draw < 0 {
@@ -371,7 +382,9 @@ func (d *drawnArrivals) round(records float64) float64 {
 
 // advanceMember is group.advanceMember for a member whose arrivals are drawn.
 func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
-	m, c, arrivals := &g.members[i], &g.membership.Members[i], d.rangesByMember[i]
+	m := &g.members[i]
+	c := &g.membership.Members[i]
+	arrivals := d.rangesByMember[i]
 	receive := func(until sim.Time) {
 		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].From > until })
 		for _, l := range arrivals[:n] {
@@ -406,7 +419,8 @@ func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
 func (d *drawnArrivals) drawPollTime(g *group, m *member, at sim.Time, records float64) time.Duration {
 	c := &g.processingCost
 	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
-	worker, events := member{slowdownFactor: m.slowdownFactor}, g.pendingEvents
+	worker := member{slowdownFactor: m.slowdownFactor}
+	events := g.pendingEvents
 	for ; records > backlog.Epsilon; records-- {
 		free := &d.threadTimes[slices.Index(d.threadTimes, slices.Min(d.threadTimes))]
 		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {

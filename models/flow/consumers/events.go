@@ -167,7 +167,8 @@ func (g *group) applyEvent(f *memberEvent) {
 
 // changeMember applies an event to a member of a group that has formed.
 func (g *group) changeMember(f *memberEvent) {
-	m, c := &g.members[f.member], &g.membership.Members[f.member]
+	m := &g.members[f.member]
+	c := &g.membership.Members[f.member]
 	switch f.kind {
 	// applyEvent or its caller handles these.
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled:
@@ -196,8 +197,10 @@ func (g *group) changeMember(f *memberEvent) {
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
 		g.waits.noteSlowdown(g, f.member)
-		m.isNewlySlowed, g.identical.isStale = g.drawn.hasEvictions && !g.drawn.isPerRecord, true
-		g.slowedMemberCount, g.hasBeenSlowed = g.slowedMemberCount+1, true
+		m.isNewlySlowed = g.drawn.hasEvictions && !g.drawn.isPerRecord
+		g.identical.isStale = true
+		g.slowedMemberCount++
+		g.hasBeenSlowed = true
 		if m.isNewlySlowed { // The phases of the members' batch calls keep them from being evicted together.
 			g.awaitFullBatch(m)
 		}
@@ -213,7 +216,8 @@ func (g *group) crashMember(member int32) {
 	m := &g.members[member]
 	g.transactions.leaveOpenUntilEvent(g, member, memberStarts)
 	g.markLagging(member)
-	m.hangsUntil, m.commitReturnsAt = 0, 0
+	m.hangsUntil = 0
+	m.commitReturnsAt = 0
 	// With an even flow, the start times of polls do not vary, so the crash comes at a random point of the
 	// poll.
 	if !g.drawn.isActive {
@@ -223,8 +227,11 @@ func (g *group) crashMember(member int32) {
 	}
 	g.membership.CrashMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	g.applyOwnershipChanges()
-	m.currentPollRecords, m.pollRecordCount, g.identical.isStale = m.currentPollRecords[:0], 0, true
-	m.busy, m.revokedRecordCount = timespan.Span{}, 0
+	m.currentPollRecords = m.currentPollRecords[:0]
+	m.pollRecordCount = 0
+	g.identical.isStale = true
+	m.busy = timespan.Span{}
+	m.revokedRecordCount = 0
 }
 
 // remainingPollTime returns how long the member needs to finish its current poll.

@@ -72,7 +72,8 @@ func (o *openTransactions) leaveOpen(g *group, member int32, resumesAt sim.Time,
 // drawPartitions returns the output partitions to which a member has written in a
 // transaction of the given age. A member without recent records has no open transaction.
 func (o *openTransactions) drawPartitions(g *group, member int32, age time.Duration) (numbers []int) {
-	total, outputs := 0.0, o.outputPartitions
+	total := 0.0
+	outputs := o.outputPartitions
 	for p := range g.partitions {
 		x := &g.partitions[p]
 		if x.ownerIndex != member {

@@ -64,7 +64,8 @@ func (f *failingRecords) prepare(g *group, seed uint64) {
 	if policy == nil {
 		return
 	}
-	f.policy, f.random = policy, rng.New(seed, "group/"+g.spec.Name, "failures")
+	f.policy = policy
+	f.random = rng.New(seed, "group/"+g.spec.Name, "failures")
 	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
 	f.attemptTime += g.share.RedeliveryWait()
 	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
@@ -109,7 +110,8 @@ func (f *failingRecords) countFailedCalls(g *group) {
 	if f.policy == nil || len(periods) == 0 {
 		return
 	}
-	from, length := f.callsCountedUntil, g.now.Sub(f.callsCountedUntil)
+	from := f.callsCountedUntil
+	length := g.now.Sub(f.callsCountedUntil)
 	available := f.backlogAtCallsCount + g.recordsBetween(from, g.now)
 	f.callsCountedUntil = g.now
 	f.backlogAtCallsCount, _ = g.totalLag(g.now)
@@ -247,13 +249,15 @@ func (f *failingRecords) addResults(g *group, topics []tally.TopicConsumption) {
 	}
 	all := max(g.recordsBetween(0, g.now), backlog.Epsilon)
 	for t := range topics {
-		share, out := 0.0, &topics[t]
+		share := 0.0
+		out := &topics[t]
 		for k := range g.streams {
 			if g.streams[k].groupTopicIndex == t {
 				share += g.streams[k].unabortedRecordsBetween(0, g.now) / all
 			}
 		}
-		out.CanProcessingFail, out.RetriedRecords = true, rounding.ToInt(share*f.counts.retried)
+		out.CanProcessingFail = true
+		out.RetriedRecords = rounding.ToInt(share * f.counts.retried)
 		out.DeadLetteredRecords = rounding.ToInt(share * f.counts.deadLettered)
 		out.OutOfOrderRecords += rounding.ToInt(share * f.counts.outOfOrder)
 		out.DeliveryLatency = f.withRetryTopicDelays(out.DeliveryLatency, all)
@@ -266,7 +270,8 @@ func (f *failingRecords) withRetryTopicDelays(latency *stats.Sketch, allRecords 
 	if len(f.retryTopicDelays) == 0 {
 		return latency
 	}
-	out, weight := new(stats.Sketch), float64(latency.Count())
+	out := new(stats.Sketch)
+	weight := float64(latency.Count())
 	undelayed := weight
 	for _, d := range f.retryTopicDelays {
 		var delayed stats.Sketch

@@ -60,7 +60,8 @@ type position struct {
 // scheduleDeparture schedules the end of a group in its own cluster, and the checkpoints of its offsets until then.
 func (st *Stage) scheduleDeparture(g *group, x *scenario.StandbyGroup) {
 	d := &departure{StandbyGroup: x, group: g, positions: slices.Repeat([]position{{translatedOffset: -1}}, len(g.partitions))}
-	g.departure, g.residence.running.To = d, sim.Time(x.StopAt)
+	g.departure = d
+	g.residence.running.To = sim.Time(x.StopAt)
 	g.scheduleAction(sim.Time(x.StopAt), d.stopMembers)
 	for k, t := range g.spec.Topics {
 		m := st.Spec.MirrorOf(t, x.Cluster)
@@ -99,7 +100,8 @@ func (d *departure) translateOffsets(topic int) {
 		}
 		at, offset := &d.positions[p], g.translatedOffset(p)
 		if offset >= 0 {
-			at.translatedOffset, at.checkpointAt = max(at.translatedOffset, offset), g.now
+			at.translatedOffset = max(at.translatedOffset, offset)
+			at.checkpointAt = g.now
 		}
 	}
 }
@@ -107,7 +109,8 @@ func (d *departure) translateOffsets(topic int) {
 // stopMembers closes the members, and kills those that cannot close before the group resumes on the standby. It is
 // repeated until none is left.
 func (d *departure) stopMembers() {
-	g, isRunning := d.group, false
+	g := d.group
+	isRunning := false
 	for i := range int32(len(g.members)) {
 		m := &g.membership.Members[i]
 		switch {
@@ -178,10 +181,12 @@ func (st *Stage) finishDeparture(d *departure) {
 		d.unreadByStream = append(d.unreadByStream, e.Pending)
 		switch {
 		case st.CopyOnStandby(d.StandbyGroup, stream) != setup.NoIndex:
-			e.elsewhere, e.Pending = e.Pending, 0
+			e.elsewhere = e.Pending
+			e.Pending = 0
 		case isStranded:
 			g.countDropped(e, g.countOf(way.ClusterSwitch, e.Pending, sim.Time(d.ResumeAt)))
-			e.Pending, d.skippedStreams = 0, append(d.skippedStreams, k)
+			e.Pending = 0
+			d.skippedStreams = append(d.skippedStreams, k)
 		}
 	}
 }
@@ -189,7 +194,8 @@ func (st *Stage) finishDeparture(d *departure) {
 // SkipRecordsInFlight adds the records that were on their way to a group when it failed over to those that it has skipped.
 // The simulation of a group that keeps up processes each record at once, and the latency is known only afterwards.
 func (o Outcome) SkipRecordsInFlight(inFlight func(*recordstream.Stream) float64) {
-	g, d := o.group, o.group.departure
+	g := o.group
+	d := o.group.departure
 	if d == nil {
 		return
 	}

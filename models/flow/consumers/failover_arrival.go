@@ -43,7 +43,8 @@ func (st *Stage) scheduleArrival(g *group, x *scenario.StandbyGroup) {
 			a.sourceByStream[i] = k
 		}
 	}
-	g.residence.measured.From, g.residence.running.From = a.source.residence.measured.To, sim.Time(x.ResumeAt)
+	g.residence.measured.From = a.source.residence.measured.To
+	g.residence.running.From = sim.Time(x.ResumeAt)
 	g.scheduleAction(g.residence.measured.From, a.takeOver)
 	g.scheduleAction(sim.Time(x.ResumeAt), a.resume)
 }
@@ -86,12 +87,16 @@ func (a *arrival) timeOfCopy(p int, copies float64, until sim.Time) sim.Time {
 
 // takeOver gives each partition the backlog that follows the records which the original group has processed.
 func (a *arrival) takeOver() {
-	g, oldest := a.group, a.group.now
+	g := a.group
+	oldest := a.group.now
 	g.metrics.memberCountChangedAt = g.now
 	for p := range g.partitions {
 		x := &g.partitions[p]
 		a.processedUntil[p] = a.timeOfCopy(p, a.processedRecords(p), min(sim.Time(a.ResumeAt), g.timeline.runEnd))
-		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark, x.unownedSince = nil, 0, backlog.Range{}, sim.Time(a.StopAt)
+		x.backlog = nil
+		x.baselineInFlightRecords = 0
+		x.aboveHighWatermark = backlog.Range{}
+		x.unownedSince = sim.Time(a.StopAt)
 		if x.blockedSince <= g.now { // Otherwise the standby is down, and its producers give up the records until then.
 			x.blockedSince = a.nextArrival(p, a.processedUntil[p])
 		}
@@ -133,9 +138,11 @@ func (a *arrival) resume() {
 
 // moveOffset sets the offset at which the first owner of a partition starts.
 func (a *arrival) moveOffset(p int) {
-	g, x := a.group, &a.group.partitions[p]
+	g := a.group
+	x := &a.group.partitions[p]
 	log := &g.retentionByTopic[x.topicIndex]
-	logStart, how := max(0, log.Start()), way.ClusterSwitch
+	logStart := max(0, log.Start())
+	how := way.ClusterSwitch
 	switch translated, hasCheckpoint := a.translatedPosition(p); {
 	case a.Switch.Offsets == scenario.LatestOffsets:
 		a.skipUncopiedRecords(p, a.processedUntil[p], how)
@@ -150,7 +157,8 @@ func (a *arrival) moveOffset(p int) {
 		a.skipUncopiedRecords(p, translated, how)
 		a.rewindTo(p, translated, how)
 	case resetsToLatest(&g.spec.Config):
-		how, x.resetToLatest = way.UntranslatedOffsets, way.UntranslatedOffsets
+		how = way.UntranslatedOffsets
+		x.resetToLatest = way.UntranslatedOffsets
 		a.skipUncopiedRecords(p, a.processedUntil[p], how)
 	default:
 		how = way.UntranslatedOffsets
@@ -171,7 +179,8 @@ func (a *arrival) translatedPosition(p int) (at sim.Time, hasCheckpoint bool) {
 	var checkpointAt sim.Time
 	copies := a.sumOverCopies(p, func(k int) float64 {
 		x := a.sourcePosition(p, k)
-		hasCheckpoint, checkpointAt = hasCheckpoint || x.translatedOffset >= 0, max(checkpointAt, x.checkpointAt)
+		hasCheckpoint = hasCheckpoint || x.translatedOffset >= 0
+		checkpointAt = max(checkpointAt, x.checkpointAt)
 		return a.source.writtenRecords(a.sourceByStream[k], 0, x.translatedUntil)
 	})
 	return a.timeOfCopy(p, copies, checkpointAt), hasCheckpoint
@@ -180,7 +189,8 @@ func (a *arrival) translatedPosition(p int) (at sim.Time, hasCheckpoint bool) {
 // skipUncopiedRecords drops the records that exist only on the standby, and that precede both the given time and the
 // partition's backlog.
 func (a *arrival) skipUncopiedRecords(p int, until sim.Time, how way.Way) {
-	g, x := a.group, &a.group.partitions[p]
+	g := a.group
+	x := &a.group.partitions[p]
 	for k, source := range a.sourceByStream {
 		if s := &g.streams[k]; source == setup.NoIndex && s.groupTopicIndex == x.topicIndex {
 			records := s.currentFractionOfPartition(x.partitionNumber) * g.writtenRecords(k, 0, min(until, a.processedUntil[p]))
@@ -192,7 +202,9 @@ func (a *arrival) skipUncopiedRecords(p int, until sim.Time, how way.Way) {
 // rewindTo puts the records that have arrived since the given time in front of a partition's backlog. The copies among
 // them are processed for the second time.
 func (a *arrival) rewindTo(p int, from sim.Time, how way.Way) {
-	g, x, to := a.group, &a.group.partitions[p], a.processedUntil[p]
+	g := a.group
+	x := &a.group.partitions[p]
+	to := a.processedUntil[p]
 	a.readsFrom = min(a.readsFrom, from)
 	if from >= to {
 		return

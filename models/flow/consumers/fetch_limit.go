@@ -80,7 +80,8 @@ func (l *fetchLimit) byMember(g *group) []limitedFetches {
 			continue
 		}
 		f := &all[x.ownerIndex]
-		f.isLimited, f.maxRecordsPerSecond = true, f.maxRecordsPerSecond+rate
+		f.isLimited = true
+		f.maxRecordsPerSecond += rate
 		for k := range g.streams {
 			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
 				f.arrivals += g.arrivalsByStream[k] * s.currentFractionOfPartition(x.partitionNumber)
@@ -135,7 +136,8 @@ func (fl *fetchLimiter) limitPoll(g *group, member int32, records float64) float
 // endStep lifts the limits of the step.
 func (fl *fetchLimiter) endStep(g *group) {
 	for _, i := range fl.limitedMembers {
-		g.members[i].throttleSecondsPerRecord, g.members[i].fetchLimitCause = 0, wait.State{}
+		g.members[i].throttleSecondsPerRecord = 0
+		g.members[i].fetchLimitCause = wait.State{}
 	}
 	fl.limitedMembers = fl.limitedMembers[:0]
 }
@@ -143,7 +145,8 @@ func (fl *fetchLimiter) endStep(g *group) {
 // limitMember slows a member down to the given records per second until the step ends.
 func (fl *fetchLimiter) limitMember(g *group, member int32, rate float64, cause wait.State) {
 	if m, seconds := &g.members[member], 1/max(effects.MinGroupRate, rate); seconds > m.throttleSecondsPerRecord {
-		m.throttleSecondsPerRecord, m.fetchLimitCause = seconds, cause
+		m.throttleSecondsPerRecord = seconds
+		m.fetchLimitCause = cause
 	}
 	if k, isListed := slices.BinarySearch(fl.limitedMembers, member); !isListed {
 		fl.limitedMembers = slices.Insert(fl.limitedMembers, k, member)

@@ -47,7 +47,8 @@ func (st *Stage) updateForwardedStreams(group int) {
 		case len(g.forwardBacklog.Samples) > 0:
 			input := func(from, to sim.Time) float64 { return g.writtenRecords(k, from, to) }
 			s.SetAcceptedRate(g.forwardBacklog.OutputRate(k, input, in.RateCurve().End()), nil)
-			s.FractionOfProducerRate, s.WriterPeriod = retry.ForwardedFraction(g.spec), nil
+			s.FractionOfProducerRate = retry.ForwardedFraction(g.spec)
+			s.WriterPeriod = nil
 			s.CopyActiveAndDropPeriods(&recordstream.Stream{})
 		case in.ForwardingGroupIndex != setup.NoIndex && in.RateCurve() != s.RateCurve(): // An earlier group has lagged.
 			s.SetAcceptedRate(in.RateCurve(), nil)

@@ -192,8 +192,10 @@ type member struct {
 // newGroup returns the initial state of a group without any backlog, and without the features that depend on
 // other stages. Call form to start its members.
 func newGroup(run *setup.Run, index int) *group {
-	spec, config := run.Spec, &run.Spec.Groups[index]
-	cluster, delay := &spec.Clusters[config.Cluster], run.NetworkDelayByCluster[config.Cluster]
+	spec := run.Spec
+	config := &run.Spec.Groups[index]
+	cluster := &spec.Clusters[config.Cluster]
+	delay := run.NetworkDelayByCluster[config.Cluster]
 	g := &group{
 		groupSettings: groupSettings{
 			spec: config, index: index, rules: clientrules.OfConsumer(config.Client), commitTiming: config.CommitTiming(),
@@ -211,7 +213,9 @@ func newGroup(run *setup.Run, index int) *group {
 	g.timeline.loadEnd, g.timeline.runEnd = run.LoadAndRunEnd()
 	g.residence = wholeRun()
 	if run.StandbyGroups.WithIndex(index) != nil {
-		g.residence.measured.From, g.residence.running.From = sim.Never, sim.Never // until scheduleArrival knows the times
+		// until scheduleArrival knows the times
+		g.residence.measured.From = sim.Never
+		g.residence.running.From = sim.Never
 	}
 	topics := g.subscribe(spec, run.Streams)
 	g.membership = rebalance.New(config, cluster, topics, delay)
@@ -285,9 +289,11 @@ func (g *group) form() {
 	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
 	for p := range g.partitions {
 		x := &g.partitions[p]
-		x.blockedSince, x.unownedSince = 0, 0
+		x.blockedSince = 0
+		x.unownedSince = 0
 		if x.ownerIndex != noOwner {
-			x.blockedSince, x.unownedSince = sim.Never, sim.Never
+			x.blockedSince = sim.Never
+			x.unownedSince = sim.Never
 			g.adjustMemberShares(int32(p), x.ownerIndex, 1)
 			g.state.SetHolder(int32(p), x.ownerIndex)
 		} else {
@@ -316,13 +322,16 @@ func (g *group) adjustMemberShares(p, member int32, sign float64) {
 	}
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			w, part := &g.members[member].recordFractionByStream[k], sign*s.currentFractionOfPartition(x.partitionNumber)
+			w := &g.members[member].recordFractionByStream[k]
+			part := sign * s.currentFractionOfPartition(x.partitionNumber)
 			*w += part
 			if *w < 1e-12 { // Clear the tiny remainder that floating-point rounding leaves.
 				*w = 0
 			}
 			g.readableFractionByStream[k] += part
-			g.isMaxMemberShareStale, g.commitTracker.needsRebuild, g.keepsUpUntil = g.isMaxMemberShareStale || sign < 0, true, 0
+			g.isMaxMemberShareStale = g.isMaxMemberShareStale || sign < 0
+			g.commitTracker.needsRebuild = true
+			g.keepsUpUntil = 0
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], *w)
 		}
 	}
@@ -343,7 +352,9 @@ func (g *group) markLagging(i int32) {
 	if m.isLagging || g.spec.IsShareGroup() {
 		return
 	}
-	m.isLagging, g.isMaxMemberShareStale, g.identical.isStale = true, true, true
+	m.isLagging = true
+	g.isMaxMemberShareStale = true
+	g.identical.isStale = true
 	g.laggingMembers = append(g.laggingMembers, i)
 	last := m.lastCommitTime(g, g.now)
 	m.nextCommitAt = last.Add(g.commitInterval())

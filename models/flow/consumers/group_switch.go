@@ -131,7 +131,8 @@ func (s *groupSwitch) finish() {
 
 // moveOffset sets the offset at which the next owner of a partition starts.
 func (s *groupSwitch) moveOffset(p int32) {
-	g, x := s.group, &s.group.partitions[p]
+	g := s.group
+	x := &s.group.partitions[p]
 	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.topicIndex].Start()))
 	switch translated := float64(s.translatedOffsets[p]); {
 	case s.fault.Switch.Offsets == scenario.LatestOffsets:
@@ -152,8 +153,11 @@ func (s *groupSwitch) moveOffset(p int32) {
 // rewindBeforeRun adds the records that a full log still holds from before the run to the front of
 // a partition's backlog.
 func (s *groupSwitch) rewindBeforeRun(p int32) {
-	run, g, x := s.run, s.group, &s.group.partitions[p]
-	topic, log := g.spec.Topics[x.topicIndex], &g.retentionByTopic[x.topicIndex]
+	run := s.run
+	g := s.group
+	x := &s.group.partitions[p]
+	topic := g.spec.Topics[x.topicIndex]
+	log := &g.retentionByTopic[x.topicIndex]
 	if log.PriorRate() == 0 || log.Start() > 0 || x.partitionNumber >= run.TopicAt(topic, -1).Partitions {
 		return
 	}
@@ -198,7 +202,8 @@ func (g *group) seekToEnd(p int32) {
 	if x.recordsVisibleAt <= g.now { // Otherwise the new records are still waiting in their producers.
 		g.moveArrivalsToBacklog(p)
 	}
-	x.skipsUntil, x.resetToLatest = g.now, way.None
+	x.skipsUntil = g.now
+	x.resetToLatest = way.None
 }
 
 // applySeek skips the part of a newly assigned partition's backlog that seekToEnd has passed.
@@ -219,14 +224,17 @@ func (g *group) applySeek(x *groupPartition) {
 		}
 		kept = append(kept, l)
 	}
-	x.backlog, x.skipsUntil, x.baselineInFlightRecords = kept, 0, 0
+	x.backlog = kept
+	x.skipsUntil = 0
+	x.baselineInFlightRecords = 0
 }
 
 // rewind moves the position in a blocked partition back to the given offset, so that the records
 // from there on are processed again.
 func (g *group) rewind(p int32, offset float64, how way.Way) {
 	x := &g.partitions[p]
-	x.skipsUntil, x.resetToLatest = 0, way.None
+	x.skipsUntil = 0
+	x.resetToLatest = way.None
 	position := g.logEndOffset(int(p), g.now) - g.blockedBacklog(p, g.now)
 	if position-offset <= backlog.Epsilon {
 		return

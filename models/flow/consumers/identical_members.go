@@ -57,7 +57,8 @@ func (g *group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 		before := m.unprocessedRecords()
 		g.metrics.identicalMemberCount = t.memberCount
 		n := g.advanceMember(t.representativeIndex, next, slice)
-		arrived, t.recordsProcessedPerMember = arrived+n*t.memberCount, before+n-m.unprocessedRecords()
+		arrived += n * t.memberCount
+		t.recordsProcessedPerMember = before + n - m.unprocessedRecords()
 	}
 	g.metrics.identicalMemberCount = 1
 	for k, i := range g.laggingMembers {
@@ -86,7 +87,8 @@ func (g *group) areIdentical(a, b int32) bool {
 		x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
 		return false
 	}
-	c, d := &g.membership.Members[a], &g.membership.Members[b]
+	c := &g.membership.Members[a]
+	d := &g.membership.Members[b]
 	return slices.EqualFunc(x.recordFractionByStream, y.recordFractionByStream, same) &&
 		x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
 		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused &&
@@ -103,12 +105,17 @@ func (g *group) dependsOnOwnClient(i int32) bool {
 // copyProgress copies the backlog and poll state from the simulated representative of a set of
 // identical members to member i. Member i keeps its own commit schedule.
 func (g *group) copyProgress(i int32, t *identicalMembers) {
-	m, x := &g.members[i], &g.members[t.representativeIndex]
+	m := &g.members[i]
+	x := &g.members[t.representativeIndex]
 	m.brokerBacklog.CopyFrom(&x.brokerBacklog)
 	m.fetchBuffer.CopyFrom(&x.fetchBuffer)
 	m.currentPollRecords = append(m.currentPollRecords[:0], x.currentPollRecords...)
-	m.pollRecordCount, m.pollStart, m.pollEnd = x.pollRecordCount, x.pollStart, x.pollEnd
-	m.busy, m.revokedRecordCount, m.hasFailedCommit = x.busy, x.revokedRecordCount, x.hasFailedCommit
+	m.pollRecordCount = x.pollRecordCount
+	m.pollStart = x.pollStart
+	m.pollEnd = x.pollEnd
+	m.busy = x.busy
+	m.revokedRecordCount = x.revokedRecordCount
+	m.hasFailedCommit = x.hasFailedCommit
 	m.uncommittedPolls.CopyFrom(&x.uncommittedPolls)
 	m.uncommittedRecords += t.recordsProcessedPerMember
 	ended := x.pollEnd // end of the last completed poll
@@ -120,7 +127,8 @@ func (g *group) copyProgress(i int32, t *identicalMembers) {
 	}
 	due := m.nextCommitAt
 	for m.nextCommitAt <= ended {
-		due, m.nextCommitAt = m.nextCommitAt, m.nextCommitAt.Add(g.commitInterval())
+		due = m.nextCommitAt
+		m.nextCommitAt = m.nextCommitAt.Add(g.commitInterval())
 	}
 	// Count the whole polls completed since the commit was due as uncommitted. The commit itself
 	// includes the poll that was in progress at that time.

@@ -90,9 +90,11 @@ func (g *group) drawUncommittedRecords(m *member, commit, until sim.Time) (uncom
 	// Finer arrivals would not change a call.
 	burst := math.Round(max(g.burstRecords(m, until), rate*scenario.BatchCallTimeout.Seconds()/10))
 	q := callQueue{waitsUntilFull: g.rules.WaitsForFullBatch, burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
-	end, perRecord := max(0, commit.Add(-callHistoryBursts*q.gap)), g.secondsPerRecord(m)
+	end := max(0, commit.Add(-callHistoryBursts*q.gap))
+	perRecord := g.secondsPerRecord(m)
 	for q.nextBurstAt = end.Add(g.random.ExpDuration(q.gap)); end <= until; {
-		start, boundary := q.waitForCall(end, &g.random), commit
+		start := q.waitForCall(end, &g.random)
+		boundary := commit
 		if start > until {
 			return uncommitted
 		}
@@ -105,7 +107,8 @@ func (g *group) drawUncommittedRecords(m *member, commit, until sim.Time) (uncom
 		if start >= commit {
 			uncommitted += records
 		}
-		q.records, end = q.records-records, start.Add(timespan.Scale(time.Second, records*perRecord))
+		q.records -= records
+		end = start.Add(timespan.Scale(time.Second, records*perRecord))
 	}
 	return uncommitted - end.Sub(until).Seconds()/perRecord
 }
@@ -137,7 +140,8 @@ func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
 		if q.nextBurstAt > timeout {
 			return timeout
 		}
-		q.records, at = q.records+q.burst, max(at, q.nextBurstAt)
+		q.records += q.burst
+		at = max(at, q.nextBurstAt)
 	}
 	return at
 }
@@ -146,7 +150,8 @@ func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
 // keys, a producer instance writes to one partition at a time. Only the part of that run that arrives
 // faster than the member processes it forms a burst.
 func (g *group) burstRecords(m *member, at sim.Time) float64 {
-	sum, total := 0.0, backlog.Epsilon
+	sum := 0.0
+	total := backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
 		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.unabortedRateAt(at), backlog.Epsilon)
@@ -156,7 +161,8 @@ func (g *group) burstRecords(m *member, at sim.Time) float64 {
 			run := producer.StickyRunAtRate(p.Client, &p.Config, s.MeanRecordBytes, instanceRate)
 			burst = run * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
 		}
-		sum, total = sum+float64(rate*max(1, burst)), total+rate
+		sum += float64(rate * max(1, burst))
+		total += rate
 	}
 	return max(1, sum/total)
 }
@@ -183,7 +189,8 @@ func (st *Stage) blockOnSilentCoordinator(g *group) {
 	if !g.commitsInBackground() || !g.rules.ResendsCommits || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.Config.StaticMembership {
 		return
 	}
-	session, heartbeat := g.spec.Config.SessionTimeout, g.spec.Config.HeartbeatInterval
+	session := g.spec.Config.SessionTimeout
+	heartbeat := g.spec.Config.HeartbeatInterval
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
 		if !b.IsSilent() || b.Downtime < session || !slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.spec, b.At-1)) {

@@ -136,7 +136,8 @@ func (gm *groupMetrics) recordMemberCount(g *group) {
 		gm.addMemberUptime(min(at, g.now))
 	}
 	gm.addMemberUptime(g.now)
-	gm.runningMemberCount, gm.closingTimes = 0, gm.closingTimes[:0]
+	gm.runningMemberCount = 0
+	gm.closingTimes = gm.closingTimes[:0]
 	for i := range g.membership.Members {
 		if m := &g.membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
 			gm.runningMemberCount++
@@ -175,7 +176,8 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
 	// Lag counts from the high watermarks of leaders, so it ends with the cluster. The group has not caught up, though.
 	if g.now >= g.clusterLostAt {
-		lag, oldest = 0, waitingRecord{at: g.now, partition: backlog.AllPartitions}
+		lag = 0
+		oldest = waitingRecord{at: g.now, partition: backlog.AllPartitions}
 	}
 	age := oldest.age
 	before := gm.previousStepLag
@@ -184,7 +186,8 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 		g.waits.noteOldest(g, oldest)
 		return
 	}
-	readable, all := 0.0, 0.0
+	readable := 0.0
+	all := 0.0
 	for k, n := range g.arrivalsByStream {
 		readable += g.readableFractionByStream[k] * n
 		all += n
@@ -194,11 +197,13 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 		usual = 0
 	}
 	d := next.Sub(g.now)
-	part, lagFree := min(1, usual/max(all, backlog.Epsilon)), time.Duration(0)
+	part := min(1, usual/max(all, backlog.Epsilon))
+	lagFree := time.Duration(0)
 	if max(lag, before.LagRecords, (age+before.OldestRecordAge).Seconds()) <= backlog.Epsilon &&
 		readable > backlog.Epsilon && !g.drawn.drawsHealthyLag(g) {
 		// The step shows no lag, so the readable partitions have the lag of the baseline.
-		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
+		part = 0
+		lagFree = timespan.Scale(d, min(1, readable/all))
 	}
 	gm.lagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
 	d -= lagFree
@@ -218,7 +223,9 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 // written and processed oldest first, so the slower side determines the age that is left.
 func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration) {
 	measuredAt := g.now.Add(timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()))
-	total, remaining, ageShare := 0.0, 0.0, 0.0
+	total := 0.0
+	remaining := 0.0
+	ageShare := 0.0
 	if unsent := flushTime - measuredAt.Sub(g.now); unsent > 0 {
 		ageShare = float64(unsent) / float64(flushTime)
 	}
@@ -231,7 +238,8 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration)
 		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
 		total += records
 		if records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
-			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
+			remaining = remaining + records - done
+			ageShare = max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
 		}
 	}
 	for _, i := range g.laggingMembers {
@@ -279,7 +287,8 @@ func (gm *groupMetrics) raisePreviousAge(g *group, oldest waitingRecord, age tim
 // endRebalancePause ends a partition's rebalance pause, if the partition had no owner.
 func (gm *groupMetrics) endRebalancePause(x *groupPartition, at sim.Time) {
 	if x.unownedSince != sim.Never {
-		gm.longestRebalancePause, gm.hadRebalancePause = max(gm.longestRebalancePause, at.Sub(x.unownedSince)), true
+		gm.longestRebalancePause = max(gm.longestRebalancePause, at.Sub(x.unownedSince))
+		gm.hadRebalancePause = true
 		x.unownedSince = sim.Never
 	}
 }
@@ -324,7 +333,8 @@ func (gm *groupMetrics) recordPoll(g *group, member int32, at sim.Time) {
 func (gm *groupMetrics) addDeliveryLatency(
 	g *group, l *backlog.Range, member int32, processed timespan.Span, first time.Duration, records float64,
 ) {
-	sum, last := 0.0, processed.To.Sub(l.To)
+	sum := 0.0
+	last := processed.To.Sub(l.To)
 	g.divideAmongTopics(l, &g.members[member], records, func(topic int, part float64) {
 		if part < records { // Round the running total, so that parts of less than one record still add up.
 			sum, part = sum+part, float64(rounding.ToInt(sum+part)-rounding.ToInt(sum))
@@ -338,11 +348,16 @@ func (gm *groupMetrics) addDeliveryLatency(
 func (gm *groupMetrics) initialize(run *setup.Run, group int) {
 	spec := &run.Spec.Groups[group]
 	gm.random = rng.New(run.Seed, "group/"+spec.Name, "samples")
-	gm.warmupEnd, gm.identicalMemberCount = sim.Time(run.Spec.Warmup), 1
-	gm.timeSeriesInterval, gm.tracksLagByPartition = run.TimeGrid.Step, run.SeriesLayout.HasLagPerPartition()
-	gm.droppedRecords, gm.replayedRecords = eventtime.NewHistogram(run.Spec), eventtime.NewHistogram(run.Spec)
-	gm.rewoundByTopic, gm.duplicatesByTopic = make([]float64, len(spec.Topics)), make([]float64, len(spec.Topics))
-	gm.duplicateWaysByTopic, gm.rewoundAt = make([]effects.History, len(spec.Topics)), map[way.Way]sim.Time{}
+	gm.warmupEnd = sim.Time(run.Spec.Warmup)
+	gm.identicalMemberCount = 1
+	gm.timeSeriesInterval = run.TimeGrid.Step
+	gm.tracksLagByPartition = run.SeriesLayout.HasLagPerPartition()
+	gm.droppedRecords = eventtime.NewHistogram(run.Spec)
+	gm.replayedRecords = eventtime.NewHistogram(run.Spec)
+	gm.rewoundByTopic = make([]float64, len(spec.Topics))
+	gm.duplicatesByTopic = make([]float64, len(spec.Topics))
+	gm.duplicateWaysByTopic = make([]effects.History, len(spec.Topics))
+	gm.rewoundAt = map[way.Way]sim.Time{}
 	gm.keepsTimes = len(run.StandbyGroups) > 0
 	gm.DeliveryLatencyByTopic = make([]stats.Sketch, len(spec.Topics))
 }

@@ -69,7 +69,8 @@ func (v *View) Step() StepSummary {
 		BlockedPartitions: len(g.blockedPartitions), IsRebalancing: g.rebalanceProgressAt != sim.Never,
 	}
 	for _, n := range g.unprocessedCountsByStream {
-		s.Skipped, s.Deleted = s.Skipped+n.Skipped, s.Deleted+n.Deleted
+		s.Skipped += n.Skipped
+		s.Deleted += n.Deleted
 	}
 	return s
 }
@@ -94,7 +95,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 	for p := range g.partitions {
 		x := &g.partitions[p]
 		behind, hasBacklog := g.partitionBacklog(int32(p), stepEnd)
-		end, offset := 0.0, -behind
+		end := 0.0
+		offset := -behind
 		for k := range g.streams {
 			s := &g.streams[k]
 			if s.groupTopicIndex != x.topicIndex {
@@ -103,7 +105,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 			share := s.currentFractionOfPartition(x.partitionNumber)
 			if s.Partitioning() != nil { // Correct for the partition's earlier shares.
 				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) - share*v.arrivedByStream[k]
-				end, offset = end+earlier, offset+earlier
+				end += earlier
+				offset += earlier
 			}
 			end += share * v.arrivedByStream[k]
 			if hasBacklog {

@@ -36,7 +36,10 @@ func (g *group) withTimeInOutbox(r waitingRecord) waitingRecord {
 		if s := &g.streams[k]; s.groupTopicIndex == g.partitions[r.partition].topicIndex {
 			createdAt, cause := s.Delay().OldestAcceptedIn(timespan.Span{From: arrivedAt, To: r.at})
 			if r.at.Sub(createdAt) > r.age {
-				r.age, r.inOutbox, r.outboxCause, r.relay = r.at.Sub(createdAt), arrivedAt.Sub(createdAt), cause, s.ProducerIndex
+				r.age = r.at.Sub(createdAt)
+				r.inOutbox = arrivedAt.Sub(createdAt)
+				r.outboxCause = cause
+				r.relay = s.ProducerIndex
 			}
 		}
 	}
@@ -51,7 +54,8 @@ func (g *group) oldestRecord() waitingRecord { return g.oldestRecordUpTo(scenari
 
 // oldestRecordUpTo is like oldestRecord, but stops searching at an age of at least limit.
 func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
-	first, r := g.now, waitingRecord{at: g.now, partition: backlog.AllPartitions}
+	first := g.now
+	r := waitingRecord{at: g.now, partition: backlog.AllPartitions}
 	for _, i := range g.distinctLaggingMembers() {
 		if g.now.Sub(first) >= limit {
 			break
@@ -59,7 +63,8 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 		m := &g.members[i]
 		if at := min(m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now),
 			backlog.OldestTimestamp(m.currentPollRecords, g.now)); at < first && !g.followsCutOff(at) {
-			first, r.member = at, i
+			first = at
+			r.member = i
 		}
 	}
 	for _, p := range g.blockedPartitions {
@@ -73,13 +78,17 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 			at = min(at, max(x.blockedSince, x.earliestAppendTime))
 		}
 		if at < first {
-			first, r.partition = at, p
+			first = at
+			r.partition = p
 		}
 	}
 	r.age = g.now.Sub(first)
 	if g.spec.IsShareGroup() {
 		x := g.share.OldestWithLocks(r.age, r.partition)
-		r.age, r.partition, r.lockedFor, r.isStuck = x.Age, x.Partition, x.LockedFor, x.IsStuck
+		r.age = x.Age
+		r.partition = x.Partition
+		r.lockedFor = x.LockedFor
+		r.isStuck = x.IsStuck
 	} else if g.retries.oldestRecord.age > r.age {
 		return g.retries.oldestRecord
 	}
@@ -92,7 +101,8 @@ func (g *group) identify(r waitingRecord) waitingRecord {
 	find := func(ranges []backlog.Range) bool {
 		for k := range ranges {
 			if l := &ranges[k]; l.From == createdAt && l.Count > backlog.Epsilon {
-				r.partition, r.isRedelivered = l.Partition, l.Redelivered
+				r.partition = l.Partition
+				r.isRedelivered = l.Redelivered
 				return true
 			}
 		}

@@ -104,7 +104,9 @@ func (o Outcome) Distributions() *LagAndLatencyDistributions {
 // a member that keeps up has some records in flight. The flow model does not track those records, so their
 // number comes from the baselines.
 func (o Outcome) AddBacklogSizes(to *LagAndLatencyDistributions, baselines []baseline.Weighted) {
-	duration, lag, committed := backlog.Epsilon, 0.0, 0.0
+	duration := backlog.Epsilon
+	lag := 0.0
+	committed := 0.0
 	mean := func(s *stats.Sketch) float64 { return s.Sum() / max(1, float64(s.Count())) }
 	for _, b := range baselines {
 		duration += b.DurationNanos
@@ -174,6 +176,7 @@ func (o Outcome) CommittedLags() iter.Seq[CommittedLagSeries] {
 // ProcessedRecords returns how many distinct records of one of its topics the group has processed by a point
 // of the time grid. It leaves out records that another group forwarded.
 func (o Outcome) ProcessedRecords(topicPosition, point int) float64 {
-	counts, topics := o.group.metrics.deliveryProgress.countsByPointAndTopic, len(o.Spec.Topics)
+	counts := o.group.metrics.deliveryProgress.countsByPointAndTopic
+	topics := len(o.Spec.Topics)
 	return counts[min(point, len(counts)/topics-1)*topics+topicPosition]
 }

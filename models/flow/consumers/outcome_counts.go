@@ -10,7 +10,8 @@ import (
 // Counts returns the group's rebalance, lag and delivery results, with the given distributions and the duplicates of
 // each of its topics. The first call closes the group's metrics by ending open rebalance pauses.
 func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatesByTopic []way.Counts) tally.Group {
-	g, v := o.group, &o.group.metrics
+	g := o.group
+	v := &o.group.metrics
 	for p := range g.partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
 		if x := &g.partitions[p]; x.ownerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
 			g.arrivedWhileBlocked(int32(p), g.now) >= 1 {

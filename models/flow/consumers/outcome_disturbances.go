@@ -13,7 +13,8 @@ import (
 // twice, as disturbances of the kind replayKind. The numbers equal those of Streams and Rereads.
 func (o Outcome) DropsAndReplays(replayKind windows.DisturbanceKind) []windows.Disturbance {
 	g := o.group
-	dropped, replayed := 0.0, 0.0
+	dropped := 0.0
+	replayed := 0.0
 	for _, e := range g.unprocessedCountsByStream {
 		dropped += e.Skipped + e.Deleted
 	}

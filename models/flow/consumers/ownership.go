@@ -57,7 +57,8 @@ func (g *group) applyOwnershipChanges() {
 // revokePartition takes a partition from its owner. Records that were processed but not committed
 // will be delivered again.
 func (g *group) revokePartition(v *rebalance.OwnershipChange) {
-	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	x := &g.partitions[v.Partition]
+	m := &g.members[v.Member]
 	if v.CommitAt == sim.Never {
 		m.lostPartitionsWay = g.handoverWay(v)
 	}
@@ -91,7 +92,8 @@ func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 	}
 	g.connectivity.redeliverAfterCoordinatorOutage(g, v, processedUntil)
 	g.noteRewind(x, g.handoverWay(v), v.At)
-	x.ownerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
+	x.ownerIndex = noOwner
+	x.unownedSince = min(x.unownedSince, v.At)
 }
 
 // returnInFlightRecords appends to backlog the records of a revoked partition that are in the
@@ -141,7 +143,8 @@ func (g *group) returnInFlightRecords(
 		redelivered := part
 		if done > stored {
 			redelivered.Count *= done - stored
-			redelivered.Redelivered, redelivered.Way = true, way.None
+			redelivered.Redelivered = true
+			redelivered.Way = way.None
 			returned = append(returned, redelivered)
 		}
 		part.Count *= 1 - max(done, stored)
@@ -161,7 +164,8 @@ func (g *group) isPollCommitted(v *rebalance.OwnershipChange, alive bool) bool {
 // partitionFractionOfMember returns the fraction of a member's records that come from partition p.
 func (g *group) partitionFractionOfMember(p int32, m *member) float64 {
 	x := &g.partitions[p]
-	part, total := 0.0, 0.0
+	part := 0.0
+	total := 0.0
 	for k := range g.streams {
 		s := &g.streams[k]
 		// a nonzero rate avoids dividing zero by zero after the load has ended
@@ -225,7 +229,8 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 	if t.ChangesLeader {
 		g.share.OnLeaderChange(t.Partition)
 	}
-	hidden, wasHidden := t.RecordsVisibleAt, x.recordsVisibleAt > g.now
+	hidden := t.RecordsVisibleAt
+	wasHidden := x.recordsVisibleAt > g.now
 	if t.IsForwarded {
 		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
 	}
@@ -240,7 +245,8 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 		}
 	}
 	if hidden > x.recordsVisibleAt {
-		x.recordsVisibleAt, x.flushSecondsPerRecord = hidden, t.FlushSecondsPerRecord
+		x.recordsVisibleAt = hidden
+		x.flushSecondsPerRecord = t.FlushSecondsPerRecord
 	}
 	g.waits.noteStall(t.Partition, timespan.Span{From: g.now, To: hidden}, t.StallCause)
 	if x.blockedSince == sim.Never {
@@ -325,7 +331,8 @@ func (g *group) nextMeasurementAroundUnblock() sim.Time {
 // unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
 // the accumulated backlog at once.
 func (g *group) unblockPartitions() {
-	before, flushTime := len(g.blockedPartitions), time.Duration(0)
+	before := len(g.blockedPartitions)
+	flushTime := time.Duration(0)
 	defer func() {
 		g.hasJustUnblockedPartition = len(g.blockedPartitions) < before
 		if g.hasJustUnblockedPartition {
@@ -349,13 +356,17 @@ func (g *group) unblockPartitions() {
 			g.metrics.endRebalancePause(x, g.now)
 		}
 		m.brokerBacklog.Add(x.aboveHighWatermark)
-		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, backlog.Range{}
+		x.backlog = x.backlog[:0]
+		x.baselineInFlightRecords = 0
+		x.aboveHighWatermark = backlog.Range{}
 		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p})
 		g.awaitFullBatch(m)
-		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
+		x.blockedSince = sim.Never
+		x.fetchesToSkip = g.random.IntN(maxSkippedFetches + 1)
 		switch delay := g.now.Sub(x.recordsVisibleAt); {
 		case delay <= 2*setup.ShortestGroupStep: // The owner's fetch was waiting when writes resumed.
-			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
+			m.isDrainingWriteStall = true
+			x.fetchesToSkip = 0
 			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
 		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
 			// A sampled consumer waits out its pending fetches, so the delay already includes them.
@@ -384,7 +395,9 @@ func (g *group) applyOffsetReset(p int32) {
 	}
 	arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}
 	g.dropRecords(&arrived, nil, x.topicIndex, x.resetToLatest)
-	x.resetToLatest, x.backlog, x.blockedSince = way.None, x.backlog[:0], g.now
+	x.resetToLatest = way.None
+	x.backlog = x.backlog[:0]
+	x.blockedSince = g.now
 }
 
 // isReadableAt reports whether a blocked partition has an owner that can read it at the given time.

@@ -39,7 +39,9 @@ func (g *group) pauseMember(member int32) {
 func (g *group) resumeMember(member int32) {
 	m := &g.members[member]
 	pausedFor := g.now.Sub(m.pause.since)
-	m.pollStart, m.pollEnd, g.identical.isStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	m.pollStart = m.pollStart.Add(pausedFor)
+	m.pollEnd = m.pollEnd.Add(pausedFor)
+	g.identical.isStale = true
 	if m.busy.To != 0 {
 		m.busy.To = m.busy.To.Add(pausedFor)
 	}
@@ -54,7 +56,8 @@ func (g *group) resumeMember(member int32) {
 		share := g.partitionFractionOfMember(int32(p), m)
 		for _, l := range m.brokerBacklog.Ranges() {
 			if l.Partition == backlog.AllPartitions {
-				l.Partition, l.Count = int32(p), l.Count*share
+				l.Partition = int32(p)
+				l.Count = l.Count * share
 				waiting = append(waiting, l)
 			}
 		}
@@ -77,7 +80,8 @@ func (g *group) resumeMember(member int32) {
 // hangMember keeps a member from starting work on another record until the given time. Its heartbeats
 // continue, so the group removes it only max.poll.interval.ms after the poll that is stuck.
 func (g *group) hangMember(member int32, until sim.Time) {
-	m, c := &g.members[member], &g.membership.Members[member]
+	m := &g.members[member]
+	c := &g.membership.Members[member]
 	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
 		return
 	}
@@ -90,7 +94,8 @@ func (g *group) holdMember(member int32, until sim.Time) {
 	m := &g.members[member]
 	g.markLagging(member)
 	from := max(g.now, m.hangsUntil)
-	m.hangsUntil, g.identical.isStale = until, true
+	m.hangsUntil = until
+	g.identical.isStale = true
 	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
 	switch {
 	case g.spec.IsShareGroup():
@@ -118,7 +123,8 @@ func (g *group) isHung(member int32) bool { return g.now < g.members[member].han
 // between polls. If it finishes a record within retry.backoff.ms, it also has time to fetch the backlog of those
 // partitions, beginning with the first broker that responds.
 func (g *group) processStaleFetch(member int32) time.Duration {
-	m, owned := &g.members[member], g.membership.OwnedPartitions(member)
+	m := &g.members[member]
+	owned := g.membership.OwnedPartitions(member)
 	if len(owned) == 0 || g.partitions[owned[0]].ownerIndex == member {
 		return 0
 	}
@@ -131,7 +137,8 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 		backlog := onFirstBroker * g.partitionArrivals(&g.partitions[owned[0]], paused)
 		limit = g.recordsDuringBackoff(member, max(1, min(backlog, g.recordsPerStalePoll(onFirstBroker)))) / n
 	case m.pause.wasWaitingForFetch:
-		owned, limit = owned[:1], g.recordsPerStalePoll(1)
+		owned = owned[:1]
+		limit = g.recordsPerStalePoll(1)
 	default:
 		return 0
 	}

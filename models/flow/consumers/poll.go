@@ -17,16 +17,19 @@ import (
 // clears its backlog by the end of a slice has caught up and processes the remaining records as
 // they arrive.
 func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
-	m, c := &g.members[i], &g.membership.Members[i]
+	m := &g.members[i]
+	c := &g.membership.Members[i]
 	if g.drawn.isReceivedBy(m) {
 		g.drawn.advanceMember(g, i, next)
 		return g.recordsArrivingFor(m)
 	}
-	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.now)), g.now
+	rate := g.recordsArrivingFor(m) / float64(next.Sub(g.now))
+	arrivedUntil := g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
 		m.brokerBacklog.Add(backlog.Range{Count: amount, From: arrivedUntil, To: until, Partition: backlog.AllPartitions})
-		arrived, arrivedUntil = arrived+amount, until
+		arrived += amount
+		arrivedUntil = until
 	}
 	if !c.Up || c.Paused || m.pollRecordCount > 0 && m.pollEnd > next {
 		addArrivals(next)
@@ -124,7 +127,8 @@ func (m *member) unprocessedRecords() float64 {
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
 func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
-	m, limit := &g.members[member], g.fetchLimits.limitPoll(g, member, polls*g.maxPollRecords())
+	m := &g.members[member]
+	limit := g.fetchLimits.limitPoll(g, member, polls*g.maxPollRecords())
 	limit = g.retries.limitPollToNextFailure(g, member, limit)
 	polls = math.Ceil(limit / g.maxPollRecords())
 	wasEmpty := m.fetchBuffer.Count() <= backlog.Epsilon
@@ -149,7 +153,8 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 		// Producers need many round trips to flush their buffers, so a waiting fetch returns only a part
 		// of the backlog. Full polls would keep the members in phase and overstate the peak of the lag.
 		// After a slowdown, equal first polls would likewise make all members leave and rejoin together.
-		polls, m.isNewlySlowed = 1, false
+		polls = 1
+		m.isNewlySlowed = false
 		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.Count())))
 	}
 	// librdkafka fetches while the application works.
@@ -164,7 +169,9 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 		g.refillBuffer(m, at, 0)
 	}
 	begin := max(at, m.hangsUntil, m.batchCallEndsAt)
-	m.pollStart, m.revokedRecordCount, m.busy = at, 0, timespan.Span{}
+	m.pollStart = at
+	m.revokedRecordCount = 0
+	m.busy = timespan.Span{}
 	m.pollEnd = begin.Add(g.pollTime(m, begin, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
 	if polls == 1 {
 		g.noteTimeBetweenPolls(m)
@@ -244,9 +251,11 @@ func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
 func (g *group) finishPoll(member int32) {
 	m := &g.members[member]
 	m.uncommittedRecords += max(0, m.pollRecordCount-m.revokedRecordCount)
-	commitBy, canCommit := m.pollEnd, g.membership.CanCommit(member)
+	commitBy := m.pollEnd
+	canCommit := g.membership.CanCommit(member)
 	if missed := g.missedPollTime(m); missed != 0 {
-		commitBy, canCommit = missed, g.commitsInBackground()
+		commitBy = missed
+		canCommit = g.commitsInBackground()
 	}
 	m.hasFailedCommit = !canCommit
 	if canCommit && commitBy >= m.nextCommitAt {
@@ -260,7 +269,9 @@ func (g *group) finishPoll(member int32) {
 		}
 	}
 	g.rememberUncommittedPoll(m)
-	m.pollRecordCount, m.revokedRecordCount, m.currentPollRecords = 0, 0, m.currentPollRecords[:0]
+	m.pollRecordCount = 0
+	m.revokedRecordCount = 0
+	m.currentPollRecords = m.currentPollRecords[:0]
 }
 
 // commit makes a lagging member's periodic commits up to the given time, and returns when the last
@@ -268,7 +279,8 @@ func (g *group) finishPoll(member int32) {
 func (g *group) commit(m *member, until sim.Time) (due sim.Time) {
 	interval := g.commitInterval()
 	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
-	m.uncommittedRecords, m.nextCommitAt = 0, due.Add(interval)
+	m.uncommittedRecords = 0
+	m.nextCommitAt = due.Add(interval)
 	m.uncommittedPolls.Clear()
 	return due
 }
@@ -282,7 +294,9 @@ func (g *group) rememberUncommittedPoll(m *member) {
 		return
 	}
 	for _, l := range m.currentPollRecords {
-		l.Redelivered, l.Way = true, way.None // revokePartition sets the way.
+		// revokePartition sets the way.
+		l.Redelivered = true
+		l.Way = way.None
 		m.uncommittedPolls.Add(l)
 	}
 	m.uncommittedPolls.KeepLast(m.uncommittedRecords)

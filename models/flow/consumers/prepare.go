@@ -43,7 +43,8 @@ func (st *Stage) attachFeatures(g *group) (err error) {
 	if st.newObserver != nil {
 		g.metrics.observer = st.newObserver(g.index, newView(g))
 	}
-	g.periodsWithoutFetches, g.clusterLostAt = st.Faults.PeriodsWithoutFetches(g.index), st.Faults.PermanentOutageStart(g.spec.Cluster)
+	g.periodsWithoutFetches = st.Faults.PeriodsWithoutFetches(g.index)
+	g.clusterLostAt = st.Faults.PermanentOutageStart(g.spec.Cluster)
 	for k := range g.streams {
 		if s := g.streams[k].Stream; st.IsRelayed(s) && s.Delay() != nil {
 			g.relayedStreams = append(g.relayedStreams, k)

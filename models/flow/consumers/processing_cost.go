@@ -120,9 +120,11 @@ func (g *group) appendTimePerRecord(parts wait.Parts, m *member, step timespan.S
 		commit = wait.TransactionCommit.On(wait.Forwarder)
 	}
 	// As in the batch model, a record that returns from a retry topic or is released counts like any other.
-	attempts, failedCalls := c.attemptsPerRecord, 0.0
+	attempts := c.attemptsPerRecord
+	failedCalls := 0.0
 	if f := g.spec.Processing.Failing; f != nil && f.Then == scenario.BlockAndRetry && !g.spec.IsShareGroup() {
-		attempts, failedCalls = 1, c.failedCallSecondsPerRecord
+		attempts = 1
+		failedCalls = c.failedCallSecondsPerRecord
 	}
 	add(wait.ProcessingRecords.On(wait.Consumer), attempts*processing)
 	add(wait.DownstreamCall.On(wait.Consumer), attempts*(attempt-processing-failedCalls))
@@ -164,7 +166,8 @@ func (g *group) processingTime(m *member, at sim.Time, records float64) time.Dur
 	}
 	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < at.Add(took); i++ {
 		f := &g.pendingEvents[i]
-		before, done := g.secondsPerRecord(&worker), max(0, f.at.Sub(at))
+		before := g.secondsPerRecord(&worker)
+		done := max(0, f.at.Sub(at))
 		if g.applySpeedChange(f, m, &worker) {
 			took = done + timespan.Scale(took-done, g.secondsPerRecord(&worker)/before)
 		}
@@ -189,14 +192,16 @@ func (g *group) applySpeedChange(f *memberEvent, m, worker *member) bool {
 // processingTimeAtCurrentSpeed is like processingTime but ignores future slow_downstream faults. It
 // does account for changes in service latency.
 func (g *group) processingTimeAtCurrentSpeed(m *member, at sim.Time, records float64) time.Duration {
-	perRecord, from := g.secondsPerRecord(m), at
+	perRecord := g.secondsPerRecord(m)
+	from := at
 	for i := 1; i < len(g.services.latencies); i++ {
 		next := &g.services.latencies[i]
 		done := max(0, next.From.Sub(from).Seconds()) / perRecord
 		if done >= records {
 			break
 		}
-		records, from = records-done, max(from, next.From)
+		records -= done
+		from = max(from, next.From)
 		perRecord = g.secondsPerRecordWithServiceWait(m, g.services.waitSeconds(g, next))
 	}
 	return from.Sub(at) + time.Duration(records*perRecord*float64(time.Second))

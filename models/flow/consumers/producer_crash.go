@@ -19,8 +19,10 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 	}
 	for k := range g.timeline.readOutages {
 		x := &g.timeline.readOutages[k]
-		start, p := max(x.From, x.ProducerExpiryCutoff), &g.partitions[x.Partition]
-		streams, lost := st.StreamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
+		start := max(x.From, x.ProducerExpiryCutoff)
+		p := &g.partitions[x.Partition]
+		streams := st.StreamIndexesByTopic[g.spec.Topics[p.topicIndex]]
+		lost := 0.0
 		for _, i := range streams {
 			s := &st.Streams[i]
 			// Without acks=all, the records are already in the log.

@@ -100,7 +100,8 @@ func (q *consumerQuota) beginStep(g *group, next sim.Time) {
 		}
 	}
 	weights := 0.0
-	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivingRecords(), 0
+	q.stepBudgetRecords = maxRate*seconds - g.totalArrivingRecords()
+	q.backlogAtStepStart = 0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		q.stepBudgetRecords += g.recordsArrivingFor(m)
@@ -132,10 +133,12 @@ func (q *consumerQuota) endStep(g *group, next sim.Time) {
 	if !q.isStepLimited || len(g.laggingMembers) == 0 {
 		return
 	}
-	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next
+	q.burstCreditRecords = q.burstCreditRecords + q.stepBudgetRecords - q.backlogAtStepStart
+	q.lastLaggingStepEnd = next
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.recordsArrivingFor(m), 0
+		q.burstCreditRecords = q.burstCreditRecords + m.queuedRecords() - g.recordsArrivingFor(m)
+		m.throttleSecondsPerRecord = 0
 	}
 }
 

@@ -58,7 +58,8 @@ const (
 // prepare gives a group a randomQueue, unless it is autoscaled, its members also wait for
 // fetches or transactions, or it has too many records.
 func (q *randomQueue) prepare(g *group, sources []arrivalSource, peakWait time.Duration) {
-	c, records := &g.spec.Config, maxQueueWork/(len(g.members)+len(g.partitions))
+	c := &g.spec.Config
+	records := maxQueueWork / (len(g.members) + len(g.partitions))
 	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
 		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional })
 	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
@@ -109,7 +110,8 @@ func (q *randomQueue) resume(g *group, at sim.Time) {
 	if q.now != at {
 		clear(q.waitingByPartition)
 		clear(q.members)
-		q.now, q.recordCount = at, 0
+		q.now = at
+		q.recordCount = 0
 	}
 	for i := range q.members {
 		m := &q.members[i]
@@ -129,14 +131,16 @@ func (q *randomQueue) resume(g *group, at sim.Time) {
 // model, a record lags until its poll ends.
 func (q *randomQueue) advance(g *group, until sim.Time, lag *drawnLag) {
 	for q.now < until {
-		next, oldest := until, sim.Never
+		next := until
+		oldest := sim.Never
 		for i := range q.members {
 			m := &q.members[i]
 			if m.polledCount == 0 || m.pollEnd <= q.now {
 				q.poll(g, i, lag)
 			}
 			if m.polledCount > 0 {
-				next, oldest = min(next, m.pollEnd), min(oldest, m.oldest)
+				next = min(next, m.pollEnd)
+				oldest = min(oldest, m.oldest)
 			}
 		}
 		for _, waiting := range q.waitingByPartition {
@@ -175,9 +179,11 @@ func (q *randomQueue) poll(g *group, member int, lag *drawnLag) {
 // fetch fills a member's buffer, and returns the number of records that its next poll can
 // get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
 func (q *randomQueue) fetch(g *group, m *queueMember) (available int) {
-	fetches, limit := len(m.partitions), math.MaxInt
+	fetches := len(m.partitions)
+	limit := math.MaxInt
 	if g.spec.IsShareGroup() {
-		fetches, limit = g.share.ConcurrentFetches(), int(g.maxPollRecords())
+		fetches = g.share.ConcurrentFetches()
+		limit = int(g.maxPollRecords())
 	}
 	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
 		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
@@ -197,15 +203,19 @@ func (q *randomQueue) withDrawnLag(b baseline.Weighted, level int) baseline.Weig
 	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
 		return b
 	}
-	drawn, committed := *b.Baseline, new(stats.Sketch)
+	drawn := *b.Baseline
+	committed := new(stats.Sketch)
 	committed.MergeScaled(drawn.CommittedLag, b.MemberCountRatio, float64(drawn.CommittedLag.Count()))
-	drawn.LagTime, drawn.LagRecords, drawn.CommittedLag = &q.levels[level].lagTime, &q.levels[level].lagRecords, committed
+	drawn.LagTime = &q.levels[level].lagTime
+	drawn.LagRecords = &q.levels[level].lagRecords
+	drawn.CommittedLag = committed
 	if latency := &q.levels[level].deliveryLatency; latency.Count() > 0 {
 		// The queue omits the time from the producer to the consumer, which the sample's fastest record includes.
 		drawn.DeliveryLatency = new(stats.Sketch)
 		baseline.MergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
 	}
 	drawn.MemberCount *= b.MemberCountRatio
-	b.Baseline, b.MemberCountRatio = &drawn, 1
+	b.Baseline = &drawn
+	b.MemberCountRatio = 1
 	return b
 }

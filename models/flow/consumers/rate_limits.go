@@ -51,14 +51,17 @@ func (st *Stage) linkLimitsOf(g *group) (limits effects.GroupRateLimits, cause w
 	for k := range g.streams {
 		s := &g.streams[k]
 		n := s.unabortedRecordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
-		records, readBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes))
+		records += n
+		readBytes += float64(n * float64(s.MeanRecordBytes))
 		rawBytes += float64(n * float64(st.Spec.Producers[s.ProducerIndex].RecordSize.Mean))
 	}
-	members, rate := spec.ActiveMembers(spec.MaxMembers(), st.GroupPartitionCount(g.index)), math.Inf(1)
+	members := spec.ActiveMembers(spec.MaxMembers(), st.GroupPartitionCount(g.index))
+	rate := math.Inf(1)
 	if st.Spec.RoundTripTime(spec.Location, spec.Cluster) > 0 {
 		bytes, connections := st.Spec.FetchThroughputAcrossLink(spec)
 		window := min(spec.Location.Buffers.Receive, st.Spec.Clusters[spec.Cluster].SocketBuffers.Send)
-		rate, cause = bytes*records/readBytes, st.LinkLimitEvent(spec.Location, spec.Cluster, bytes/float64(connections), window).On(wait.Consumer)
+		rate = bytes * records / readBytes
+		cause = st.LinkLimitEvent(spec.Location, spec.Cluster, bytes/float64(connections), window).On(wait.Consumer)
 	}
 	if spec.Forward != nil {
 		if to := &st.Spec.Topics[*spec.Forward]; st.Spec.RoundTripTime(spec.Location, to.Cluster) > 0 {
@@ -66,11 +69,13 @@ func (st *Stage) linkLimitsOf(g *group) (limits effects.GroupRateLimits, cause w
 			window := min(spec.Location.Buffers.Send, st.Spec.Clusters[to.Cluster].SocketBuffers.Receive)
 			written := float64(members*leaders) * bytes * records / (rawBytes * spec.Writer.Config.CompressionRatio)
 			if written < rate {
-				rate, cause = written, st.LinkLimitEvent(spec.Location, to.Cluster, bytes, window).On(wait.Forwarder)
+				rate = written
+				cause = st.LinkLimitEvent(spec.Location, to.Cluster, bytes, window).On(wait.Forwarder)
 			}
 		}
 	}
-	from, rate := sim.Time(0), max(effects.MinGroupRate, rate)
+	from := sim.Time(0)
+	rate = max(effects.MinGroupRate, rate)
 	for _, x := range g.periodsWithoutFetches {
 		limits = append(limits,
 			effects.GroupRateLimit{Span: timespan.Span{From: from, To: x.From}, MaxRecordsPerSecond: rate},

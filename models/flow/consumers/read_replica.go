@@ -36,7 +36,8 @@ func (st *Stage) applyReplicaStall(g *group, s *effects.ReplicaStall) {
 	if x.ownerIndex == noOwner || int(x.ownerIndex)%s.MemberClassCount != s.MemberClass {
 		return
 	}
-	source, until := g.replicas.indexInRack(g.reportedRackOf(int(x.ownerIndex)), s.Replicas), s.To
+	source := g.replicas.indexInRack(g.reportedRackOf(int(x.ownerIndex)), s.Replicas)
+	until := s.To
 	if source > 0 && s.LeavesISRAt < until {
 		until = min(until, st.Incidents.NextLeaseExpiry(g.spec, int(x.ownerIndex), max(s.From, s.LeavesISRAt)))
 	}
@@ -62,7 +63,8 @@ func (x *groupPartition) endReplicaWait() {
 
 // reportedRackOf returns the client.rack of a member.
 func (g *group) reportedRackOf(member int) string {
-	pod, zones := g.spec.PodOfConsumer(member), g.spec.Zones
+	pod := g.spec.PodOfConsumer(member)
+	zones := g.spec.Zones
 	if len(zones) == 0 { // A group in another region names a rack.
 		return g.spec.Config.Rack
 	}

@@ -62,7 +62,9 @@ func (g *group) remoteFraction(m *member) float64 {
 	if len(g.remoteReads.Rates()) == 0 {
 		return 0
 	}
-	remote, total, oldest := 0.0, 0.0, m.nextFetchTimestamp(g.now)
+	remote := 0.0
+	total := 0.0
+	oldest := m.nextFetchTimestamp(g.now)
 	for k := range g.streams {
 		records := float64(m.recordFractionByStream[k] * g.streams[k].unabortedRecordsBetween(max(0, oldest), g.now))
 		total += records
@@ -79,7 +81,8 @@ func (g *group) limitRemoteReaders(next sim.Time) {
 	if len(rates) == 0 {
 		return
 	}
-	records, arrivals := 0.0, 0.0
+	records := 0.0
+	arrivals := 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		fraction := g.remoteFraction(m)

@@ -42,7 +42,8 @@ func (c topicContent) AwaitsUpload(end, now sim.Time) bool {
 
 // newRetentionLogs returns the log of each of a group's topics.
 func newRetentionLogs(spec *scenario.Spec, g *group, seed uint64) []retention.Log {
-	logs, checkInterval := make([]retention.Log, len(g.spec.Topics)), spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
+	logs := make([]retention.Log, len(g.spec.Topics))
+	checkInterval := spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
 	for k, t := range g.spec.Topics {
 		logs[k] = retention.NewLog(spec, t, checkInterval, seed, topicContent{g, k})
 	}
@@ -142,7 +143,8 @@ func (g *group) trimDeletedRecords(topic int, start sim.Time, l backlog.Range, m
 	if l.From >= start || l.Count <= 0 {
 		return l
 	}
-	old, rest := l, backlog.Range{}
+	old := l
+	rest := backlog.Range{}
 	if l.To > start {
 		old, rest = l.Split(l.Count * float64(start.Sub(l.From)) / float64(l.To.Sub(l.From)))
 	}

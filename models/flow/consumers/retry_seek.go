@@ -37,7 +37,8 @@ func canSimulateSeeks(g *scenario.Group, failures float64, partitions int, run t
 // gets its backlog partition by partition, so other partitions can overtake the failed record, and
 // their own failures postpone its retry.
 func (b *blockingRetries) seekToFailedRecord(g *group, member int32) {
-	m, q := &g.members[member], b.sleepQueueOf(g, member)
+	m := &g.members[member]
+	q := b.sleepQueueOf(g, member)
 	if q == nil || !q.sleep.seeksBack || len(m.currentPollRecords) == 0 {
 		return
 	}
@@ -45,7 +46,8 @@ func (b *blockingRetries) seekToFailedRecord(g *group, member int32) {
 		b.failedRecords[p] = q.sleep.record
 	}
 	waiting := b.inFetchOrder(g, member, slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
-	m.currentPollRecords, m.pollRecordCount = m.currentPollRecords[:0], 0
+	m.currentPollRecords = m.currentPollRecords[:0]
+	m.pollRecordCount = 0
 	m.fetchBuffer.Clear()
 	m.brokerBacklog.Clear()
 	for _, l := range waiting {
@@ -86,7 +88,8 @@ func (g *group) appendByPartition(out []backlog.Range, member int32, l backlog.R
 		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
 			part := l
 			part.Partition, part.Count = int32(p), min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
-			out, l.Count = append(out, part), l.Count-part.Count
+			out = append(out, part)
+			l.Count -= part.Count
 		}
 	}
 	if l.Count > backlog.Epsilon { // The member has no readable partition.

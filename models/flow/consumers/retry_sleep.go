@@ -41,7 +41,8 @@ func (b *blockingRetries) sleepQueueOf(g *group, member int32) *retryQueue {
 // this step, and reports sleeps beyond max.poll.interval.ms to the group protocol.
 func (b *blockingRetries) markMembersThatWillSleep(g *group) {
 	for i := range g.members {
-		m, q := &g.members[i], &b.queues[i]
+		m := &g.members[i]
+		q := &b.queues[i]
 		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.now {
 			q.sleep.missedPollAt = sim.Never
 			if m.pollRecordCount > 0 {
@@ -111,7 +112,8 @@ func (b *blockingRetries) startsWithFailedRecord(l backlog.Range) bool {
 // extendPoll extends the poll that a member has just begun if its record fails. It reports
 // whether the poll finishes its records within the run.
 func (b *blockingRetries) extendPoll(g *group, member int32) bool {
-	f, m := &g.failing, &g.members[member]
+	f := &g.failing
+	m := &g.members[member]
 	if f.policy == nil {
 		return true
 	}
@@ -138,7 +140,9 @@ func (b *blockingRetries) extendPoll(g *group, member int32) bool {
 // beginSleep makes an attempt on the record in a member's poll, and extends the poll by the retries
 // that follow. Each member counts only its own attempts.
 func (b *blockingRetries) beginSleep(g *group, member int32, r failedRecord) {
-	f, m, q := &g.failing, &g.members[member], b.sleepQueueOf(g, member)
+	f := &g.failing
+	m := &g.members[member]
+	q := b.sleepQueueOf(g, member)
 	// The record may arrive later in the time slice.
 	at := max(m.pollEnd, backlog.OldestTimestamp(m.currentPollRecords, sim.Never-1))
 	if at > g.timeline.runEnd {
@@ -153,16 +157,20 @@ func (b *blockingRetries) beginSleep(g *group, member int32, r failedRecord) {
 	}
 	schedule, seeksBack := b.scheduleAfterAttempt(f, r.attemptsByMember[member], at.Sub(r.firstFailureAt))
 	b.beginRetries(g, member, at, &schedule)
-	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
+	m.pollEnd = q.retryEnd
+	q.sleep = retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
 	if q.retryEnd <= g.timeline.runEnd {
 		q.sleep.outcome = schedule.Outcome
 	}
-	from, length := at, min(schedule.Duration, q.retryEnd.Sub(at))
+	from := at
+	length := min(schedule.Duration, q.retryEnd.Sub(at))
 	if f.policy.Backoff == scenario.SleepBetweenPolls {
-		from, length = at.Add(schedule.LongestBackoffStart), schedule.LongestBackoff
+		from = at.Add(schedule.LongestBackoffStart)
+		length = schedule.LongestBackoff
 	}
 	if length >= g.processingLimit {
-		q.sleep.missedPollAt, q.sleep.nextPollAt = from, from.Add(length)
+		q.sleep.missedPollAt = from
+		q.sleep.nextPollAt = from.Add(length)
 	}
 }
 
@@ -204,14 +212,18 @@ func (b *blockingRetries) assignFailedRecord(g *group, member, fallback int32) i
 // passOnFailingRecord is called when a member loses partition p. If the member is sleeping for a
 // record of p, the next owner gets that record.
 func (b *blockingRetries) passOnFailingRecord(g *group, p, member int32) {
-	f, m, q := &g.failing, &g.members[member], b.sleepQueueOf(g, member)
+	f := &g.failing
+	m := &g.members[member]
+	q := b.sleepQueueOf(g, member)
 	if q == nil || q.retryEnd <= g.now || len(m.currentPollRecords) == 0 || b.assignFailedRecord(g, member, p) != p {
 		return
 	}
 	b.failedRecords[p] = q.sleep.record
 	f.counts.addOutcome(q.sleep.outcome, -b.failuresPerEvent)
 	g.partitions[p].backlog = append(g.partitions[p].backlog, m.currentPollRecords...)
-	m.currentPollRecords, m.pollEnd, q.retryEnd = m.currentPollRecords[:0], g.now, g.now
+	m.currentPollRecords = m.currentPollRecords[:0]
+	m.pollEnd = g.now
+	q.retryEnd = g.now
 	if q.sleep.missedPollAt == sim.Never { // A member that was removed from the group still finishes its sleep.
 		m.pollEnd = max(g.now, q.sleep.nextPollAt)
 	}

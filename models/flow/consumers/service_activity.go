@@ -66,9 +66,11 @@ func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivit
 		a.hasBacklogByIndex = make([]bool, len(g.members))
 	}
 	usualRate := g.usualThroughput()
-	paced, all := 0.0, 0.0
+	paced := 0.0
+	all := 0.0
 	for i := range g.members {
-		m, c := &g.members[i], &g.membership.Members[i]
+		m := &g.members[i]
+		c := &g.membership.Members[i]
 		a.hasBacklogByIndex[i] = m.pollRecordCount > 0 && (a.hasBacklogByIndex[i] || !g.drawn.isActive ||
 			m.unprocessedRecords() > minDrawnBacklogPerThread*g.processingCost.threadCount)
 		switch seconds := m.pollEnd.Sub(m.pollStart).Seconds(); {
@@ -76,9 +78,11 @@ func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivit
 		case a.hasBacklogByIndex[i] && m.pollRecordCount >= minBackloggedSpeed*usualRate*seconds:
 			x.Backlogged++
 		case a.hasBacklogByIndex[i]:
-			x.Paced, x.BacklogRate = x.Paced+1, x.BacklogRate+m.pollRecordCount/seconds
+			x.Paced++
+			x.BacklogRate += m.pollRecordCount / seconds
 		case slices.ContainsFunc(m.recordFractionByStream, func(f float64) bool { return f > 0 }):
-			x.Paced, paced = x.Paced+1, paced+g.recordsArrivingFor(m)
+			x.Paced++
+			paced += g.recordsArrivingFor(m)
 		}
 	}
 	for _, n := range g.arrivalsByStream {

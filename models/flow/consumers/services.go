@@ -36,7 +36,8 @@ func (sc *serviceCalls) updateWait(g *group) {
 	}
 	g.processingCost.failedCallSecondsPerRecord = g.failing.secondsForFailedCalls(g, &sc.latencies[0])
 	if waits := sc.waitSeconds(g, &sc.latencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {
-		g.processingCost.serviceWaitSecondsPerRecord, g.keepsUpUntil = waits, 0
+		g.processingCost.serviceWaitSecondsPerRecord = waits
+		g.keepsUpUntil = 0
 	}
 }
 
@@ -50,7 +51,9 @@ func (sc *serviceCalls) slowestDuring(period timespan.Span) (service int, found 
 			end = min(end, sc.allLatencies[i+1].From)
 		}
 		if overlap := end - max(x.From, period.From); overlap >= longest {
-			service, found, longest = x.SlowestService, true, overlap
+			service = x.SlowestService
+			found = true
+			longest = overlap
 		}
 	}
 	return service, found

@@ -35,7 +35,8 @@ func (g *group) attachShareGroup(run *setup.Run) {
 
 // estimateBatchRecords returns the mean size of the batch that a record of the group is written in.
 func estimateBatchRecords(spec *scenario.Spec, g *group) float64 {
-	sum, totalRate := 0.0, backlog.Epsilon
+	sum := 0.0
+	totalRate := backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
 		rate := s.unabortedRecordsBetween(0, sim.Time(spec.Duration)) / spec.Duration.Seconds()
@@ -103,7 +104,8 @@ func (g *group) addShareResults(out *tally.Group) {
 	if !g.spec.IsShareGroup() {
 		return
 	}
-	out.LongestRebalancePause, out.HasRebalancePause = 0, false
+	out.LongestRebalancePause = 0
+	out.HasRebalancePause = false
 	all := max(g.recordsBetween(0, g.now), backlog.Epsilon)
 	for k := range g.streams {
 		records := g.share.OutOfOrderRecords() * g.streams[k].unabortedRecordsBetween(0, g.now) / all
@@ -153,7 +155,8 @@ func (c shareCore) OldestRecord(p int32, limit sim.Time) sim.Time {
 }
 
 func (c shareCore) Demand(p int32) (waiting, arrivals float64) {
-	g, x := c.group, &c.group.partitions[p]
+	g := c.group
+	x := &c.group.partitions[p]
 	for k, n := range g.arrivalsByStream {
 		if g.streams[k].groupTopicIndex == x.topicIndex {
 			arrivals += float64(n * g.streams[k].currentFractionOfPartition(x.partitionNumber))

@@ -149,7 +149,8 @@ func (g *group) hasJustResumed(p int32) bool {
 // releaseStalledRecords moves the records of the write stalls that have just ended to their partitions'
 // backlogs. They count as lag only if the members have not processed them by the next measurement.
 func (g *group) releaseStalledRecords() {
-	hasReleased, flushTime := false, time.Duration(0)
+	hasReleased := false
+	flushTime := time.Duration(0)
 	for _, p := range g.blockedPartitions {
 		if g.hasJustResumed(p) {
 			arrived := g.moveArrivalsToSharedBacklog(p, g.now)
@@ -170,7 +171,9 @@ func (g *group) moveArrivalsToSharedBacklog(p int32, until sim.Time) float64 {
 	x.backlog = backlog.Extend(x.backlog, backlog.Range{
 		Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: until, Partition: p,
 	})
-	x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = max(x.blockedSince, until), 0, backlog.Range{}
+	x.blockedSince = max(x.blockedSince, until)
+	x.baselineInFlightRecords = 0
+	x.aboveHighWatermark = backlog.Range{}
 	return arrived
 }
 
@@ -178,7 +181,9 @@ func (g *group) moveArrivalsToSharedBacklog(p int32, until sim.Time) float64 {
 func (g *group) drainSharedBacklog(p int32, next sim.Time, delivered float64) {
 	x := &g.partitions[p]
 	g.moveArrivalsToSharedBacklog(p, next)
-	at, left, ranges := g.now, delivered, x.backlog
+	at := g.now
+	left := delivered
+	ranges := x.backlog
 	for len(ranges) > 0 && (left > backlog.Epsilon || ranges[0].Count <= backlog.Epsilon) {
 		done := ranges[0]
 		switch {
@@ -197,7 +202,8 @@ func (g *group) drainSharedBacklog(p int32, next sim.Time, delivered float64) {
 				first: max(0, at.Sub(done.From)) + work, last: max(0, end.Sub(done.To)) + work, records: done.Count,
 			})
 		}
-		at, left = end, left-done.Count
+		at = end
+		left -= done.Count
 	}
 	x.backlog = append(x.backlog[:0], ranges...)
 }
@@ -231,7 +237,8 @@ func (r *latencyRun) add(g *group, next *latencyRun) {
 		return
 	}
 	if r.records == 0 {
-		r.partition, r.processed = next.partition, next.processed
+		r.partition = next.partition
+		r.processed = next.processed
 	}
 	r.records += next.records
 }

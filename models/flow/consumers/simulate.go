@@ -84,7 +84,8 @@ func runGroups(groups ...*group) {
 		soonest := sim.Never
 		for _, g := range groups {
 			if next := g.nextEventTime(); next < soonest {
-				first, soonest = g, next
+				first = g
+				soonest = next
 			}
 		}
 		if first == nil {

@@ -45,7 +45,8 @@ func (g *group) skipRecordInProgress(m *member, v *rebalance.OwnershipChange) {
 // when it loses its partitions. It is at a random point of one partition's batch, which holds a fetch of the backlog.
 func (g *group) drawProcessedInBatch(m *member, v *rebalance.OwnershipChange) float64 {
 	if m.crashedAt != v.At {
-		m.crashedAt, m.uncommittedRecords = v.At, 0
+		m.crashedAt = v.At
+		m.uncommittedRecords = 0
 		if g.isHung(v.Member) || g.membership.Members[v.Member].Up { // Its backlog has built up behind the current record.
 			return 0
 		}

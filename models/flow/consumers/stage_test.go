@@ -60,7 +60,8 @@ func TestReadOutageDelaysForwardedRecords(t *testing.T) {
 		minutes float64
 	}{{from, 10}, {to, 10}, {sim.Time(time.Hour), 60}} {
 		// The output is constant between samples of the backlog, in which the members process 4,000 records/s.
-		got, tolerance := output.RecordsBetween(0, c.until), 4000*forwarding.SampleInterval.Seconds()
+		got := output.RecordsBetween(0, c.until)
+		tolerance := 4000 * forwarding.SampleInterval.Seconds()
 		if want := 1200 * 60 * c.minutes; !(math.Abs(got-want) <= tolerance) {
 			t.Errorf("%.0f records are forwarded by %v, want %.0f", got, c.until, want)
 		}

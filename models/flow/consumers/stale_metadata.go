@@ -50,7 +50,8 @@ func (st *Stage) newStaleMetadata(g *group, b *faults.BrokerFault) *staleMetadat
 		outageEnd: b.RestartAt(), lostLeaders: st.lostLeadersOf(g.spec, b), members: map[int32]*staleMember{},
 		delaysAllAssigned: g.rules.ValidatesPositions,
 	}
-	noticed, fetchesFromFollowers := map[int32]int{}, st.Spec.FetchesFromFollowers(g.spec)
+	noticed := map[int32]int{}
+	fetchesFromFollowers := st.Spec.FetchesFromFollowers(g.spec)
 	for p, n := range s.lostLeaders {
 		// A follower reports the new leader epoch at once, so the member refreshes its metadata before the
 		// remaining brokers are fenced. A fetch from a lost leader times out only after all of them are.

@@ -51,7 +51,8 @@ func (st *Stage) attachChangelog(g *group) {
 // delayUntilRestored delays a partition that is assigned to a member at the given time until the
 // member has restored its state. triesLostBroker is set if the member spends the time before at on a lost broker.
 func (g *group) delayUntilRestored(p, member int32, at sim.Time, triesLostBroker bool) {
-	x, cause := &g.partitions[p], wait.State{}
+	x := &g.partitions[p]
+	cause := wait.State{}
 	if triesLostBroker {
 		cause = wait.RequestTimeout.On(wait.Consumer)
 	}

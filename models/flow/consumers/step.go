@@ -78,7 +78,8 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 		slice = g.timeSliceUpTo(g.longestRebalanceStep())
 		return slice, slice
 	}
-	slice, g.rebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
+	slice = g.timeSliceUpTo(longestGroupStep)
+	g.rebalanceProgressAt = sim.Never
 	step = g.retries.stepLength(g, slice)
 	if step > 0 {
 		return step, step
@@ -214,7 +215,8 @@ func (g *group) hasOverloadedMember(seconds float64) bool {
 		return false
 	}
 	for i := range g.members {
-		m, throughput := &g.members[i], usual
+		m := &g.members[i]
+		throughput := usual
 		if m.slowdownFactor != 1 {
 			throughput = g.maxThroughput(m)
 		}
@@ -292,7 +294,8 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}
-		m.isLagging, g.identical.isStale = false, true
+		m.isLagging = false
+		g.identical.isStale = true
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}

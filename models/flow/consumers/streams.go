@@ -54,7 +54,9 @@ func (s *consumedStream) currentFractionOfPartition(partition int) float64 {
 // meanRecordSize returns the mean size in bytes of the records that the group receives during the
 // run. The result is exact if all records have the same size.
 func (g *group) meanRecordSize() float64 {
-	size, records, more := 1.0, 0.0, 0.0
+	size := 1.0
+	records := 0.0
+	more := 0.0
 	for k := range g.streams {
 		s := &g.streams[k]
 		if k == 0 {

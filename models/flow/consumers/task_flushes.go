@@ -39,7 +39,8 @@ func (st *Stage) scheduleTaskFlushes(g *group) {
 	usual := slices.Max(f.durations(new(degradation.Period), timespan.Span{To: sim.Time(f.interval())}))
 	f.isAlwaysLong = usual >= minLongPoll
 	if !f.isAlwaysLong {
-		f.amortized, g.processingCost.flushFraction = usual, usual.Seconds()/f.interval().Seconds()
+		f.amortized = usual
+		g.processingCost.flushFraction = usual.Seconds() / f.interval().Seconds()
 	}
 	g.scheduleAction(g.members[0].commitPhase, f.commit)
 }
@@ -50,7 +51,8 @@ func (f *taskFlushes) interval() time.Duration {
 
 // commit blocks each member for the time of its commit, and schedules the next commit that may be long.
 func (f *taskFlushes) commit() {
-	g, period := f.group, new(degradation.Period)
+	g := f.group
+	period := new(degradation.Period)
 	for len(f.delayedPeriods) > 0 && f.delayedPeriods[0].To <= g.now {
 		f.delayedPeriods = f.delayedPeriods[1:]
 	}
@@ -63,13 +65,15 @@ func (f *taskFlushes) commit() {
 			ends[x.ownerIndex] = max(ends[x.ownerIndex], min(x.recordsVisibleAt, g.timeline.runEnd))
 		}
 	}
-	last, lastResume := g.now, g.now
+	last := g.now
+	lastResume := g.now
 	for i, d := range f.durations(period, timespan.Span{From: max(0, g.now.Add(-f.interval())), To: g.now}) {
 		end := max(g.now, ends[i]).Add(max(0, d-f.amortized))
 		if end.Sub(g.now) >= minLongPoll/2 && g.isConsuming(int32(i)) && g.membership.CanCommit(int32(i)) {
 			resumeAt := end.Add(f.refetchTime(period, int32(i)))
 			g.holdMember(int32(i), resumeAt)
-			last, lastResume = max(last, end), max(lastResume, resumeAt)
+			last = max(last, end)
+			lastResume = max(lastResume, resumeAt)
 		}
 	}
 	if last > g.now {
@@ -93,7 +97,8 @@ func (f *taskFlushes) refetchTime(period *degradation.Period, member int32) time
 
 // nextLongCommitsFrom returns the earliest time from now on at which a commit may be long, or Never.
 func (f *taskFlushes) nextLongCommitsFrom() sim.Time {
-	g, from := f.group, sim.Never
+	g := f.group
+	from := sim.Never
 	if f.isAlwaysLong || len(g.blockedPartitions) > 0 {
 		return g.now
 	}
@@ -141,7 +146,8 @@ func (f *taskFlushes) durations(period *degradation.Period, interval timespan.Sp
 // slowest follower.
 func (f *taskFlushes) writeTime(period *degradation.Period, member int32, replicas []kafka.BrokerID) time.Duration {
 	g := f.group
-	leader, replication := int(replicas[0])-f.brokerIDOffset, time.Duration(0)
+	leader := int(replicas[0]) - f.brokerIDOffset
+	replication := time.Duration(0)
 	for _, b := range replicas[1:] {
 		replication = max(replication, period.RoundTripDelay(leader, scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - f.brokerIDOffset}))
 	}

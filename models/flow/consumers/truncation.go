@@ -67,7 +67,9 @@ func (g *group) truncatedByPartition(all []effects.Truncation, at sim.Time) []fl
 func (g *group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
 	truncated := g.truncatedByPartition(all, at)
 	for _, i := range g.laggingMembers {
-		m, records, share := &g.members[i], 0.0, 0.0
+		m := &g.members[i]
+		records := 0.0
+		share := 0.0
 		for p := range g.partitions {
 			if x := &g.partitions[p]; x.ownerIndex == i && truncated[p] > 0 && x.blockedSince == sim.Never {
 				records, share = records+truncated[p], share+g.partitionFractionOfMember(int32(p), m)
@@ -98,7 +100,9 @@ func (st *Stage) isMirrored(topic int) bool {
 // unfetchedRecords returns the group's backlog in record stream k, without the records that its
 // members have already fetched. It divides the fetched records among the streams by their backlog.
 func (g *group) unfetchedRecords(k int) float64 {
-	backlogs, total, fetched := g.unreadByStream(), 0.0, 0.0
+	backlogs := g.unreadByStream()
+	total := 0.0
+	fetched := 0.0
 	for i := range backlogs {
 		backlogs[i] = max(0, backlogs[i])
 		total += backlogs[i]

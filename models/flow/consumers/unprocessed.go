@@ -21,9 +21,11 @@ type UnprocessedRecords struct {
 
 // countDropped adds records that the group skips, or that retention deletes, to the counts of one of its streams.
 func (g *group) countDropped(e *UnprocessedRecords, count way.Count) {
-	records, ways := &e.Skipped, &e.SkippedWays
+	records := &e.Skipped
+	ways := &e.SkippedWays
 	if count.Way.IsRetention() {
-		records, ways = &e.Deleted, &e.DeletedWays
+		records = &e.Deleted
+		ways = &e.DeletedWays
 	}
 	*records += count.Records
 	ways.Note(g.metrics.keepsTimes, count)
@@ -51,12 +53,15 @@ func (st *Stage) UnprocessedByProducer() setup.ByProducerTopic[UnprocessedRecord
 					all.DeletedWays = e.DeletedWays
 				}
 				all.SkippedWays.Note(false, e.SkippedWays...)
-				all.Pending, all.Deleted = max(all.Pending, e.Pending), max(all.Deleted, e.Deleted)
+				all.Pending = max(all.Pending, e.Pending)
+				all.Deleted = max(all.Deleted, e.Deleted)
 				all.Skipped += e.Skipped
 			}
 		}
 		e := totals.Of(st.Scenario, &st.Streams[i])
-		e.Pending, e.Deleted, e.Skipped = e.Pending+all.Pending, e.Deleted+all.Deleted, e.Skipped+all.Skipped
+		e.Pending += all.Pending
+		e.Deleted += all.Deleted
+		e.Skipped += all.Skipped
 		e.SkippedWays.Note(false, all.SkippedWays...)
 		e.DeletedWays.Note(false, all.DeletedWays...)
 	}
@@ -188,7 +193,8 @@ func (g *group) streamWeightInRange(l *backlog.Range, m *member, k int) float64 
 func (g *group) processedByStream() (counts []float64, total float64) {
 	for k, e := range g.unprocessedCountsByStream {
 		n := max(0, g.streams[k].unabortedRecordsBetween(0, g.now)-e.Pending-e.Skipped-e.Deleted-e.superseded-e.elsewhere)
-		counts, total = append(counts, n), total+n
+		counts = append(counts, n)
+		total += n
 	}
 	return counts, total
 }

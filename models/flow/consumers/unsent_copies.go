@@ -45,7 +45,8 @@ func (u *unsentCopies) loseAtCrash(g *group, v *rebalance.OwnershipChange, consu
 	if u == nil || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never || int(v.Partition) >= len(u.lostUntil) {
 		return
 	}
-	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	x := &g.partitions[v.Partition]
+	m := &g.members[v.Member]
 	unsent := g.spec.Processing.Time + u.random.UniformDuration(0, g.unsentTime(v.At))
 	lost := backlog.Range{From: max(0, v.At.Add(-unsent)), To: v.At, Partition: v.Partition}
 	if m.pollRecordCount == 0 { // Otherwise returnInFlightRecords loses the poll.
@@ -53,8 +54,10 @@ func (u *unsentCopies) loseAtCrash(g *group, v *rebalance.OwnershipChange, consu
 	}
 	for k, stalls := range u.stallsByStream {
 		for i := range stalls {
-			s, stall := &g.streams[k], &stalls[i]
-			from, to := max(stall.From, u.lostUntil[v.Partition]), min(stall.StallsNewRecordsUntil, consumedUntil)
+			s := &g.streams[k]
+			stall := &stalls[i]
+			from := max(stall.From, u.lostUntil[v.Partition])
+			to := min(stall.StallsNewRecordsUntil, consumedUntil)
 			if s.groupTopicIndex == x.topicIndex && stall.Contains(v.At) && from < to {
 				lost.Count += float64(stall.RecordFraction * s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(from, to))
 				lost.From = min(lost.From, from)
@@ -77,7 +80,9 @@ func (o Outcome) MeanUnsentTime(at sim.Time) time.Duration {
 
 // unsentTime returns for how long a forwarding group's producers keep a batch open: for linger.ms, or until it is full.
 func (g *group) unsentTime(at sim.Time) time.Duration {
-	w, openBatches := g.spec.Writer, max(g.spec.Members, g.keyedOutputPartitions) // The sticky partitioner fills one batch at a time.
+	// The sticky partitioner fills one batch at a time.
+	w := g.spec.Writer
+	openBatches := max(g.spec.Members, g.keyedOutputPartitions)
 	bytesPerSecond := g.meanRecordBytes * g.recordsBetween(0, at) / max(at.Sub(0).Seconds(), backlog.Epsilon)
 	fillSeconds := float64(w.Config.BatchSize) * float64(openBatches) / max(bytesPerSecond, backlog.Epsilon)
 	return timespan.Scale(time.Second, min(w.Config.Linger.Seconds(), fillSeconds))

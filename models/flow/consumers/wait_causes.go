@@ -37,7 +37,9 @@ func (st *Stage) explainReadOutages(g *group) {
 // acks=1. It goes by the replicas that are running in the middle of the outage.
 func (st *Stage) commitStallCause(topic, partition int, x *effects.ReadOutage) wait.Event {
 	_, last := st.LoadAndRunEnd()
-	at, replicas, running := x.From+(min(x.HiddenUntil(), last)-x.From)/2, st.Cluster.ReplicasOf(topic, partition), 0
+	at := x.From + (min(x.HiddenUntil(), last)-x.From)/2
+	replicas := st.Cluster.ReplicasOf(topic, partition)
+	running := 0
 	for _, b := range replicas {
 		if !faults.IsDown(st.Faults.BrokerFaults(), b, at) {
 			running++
@@ -87,16 +89,19 @@ func (st *Stage) newRestoreCause(g *group) func() wait.Parts {
 		return nil
 	}
 	var bytes wait.Parts
-	topic, updatedAt := *g.spec.State.Changelog, sim.Never
+	topic := *g.spec.State.Changelog
+	updatedAt := sim.Never
 	return func() wait.Parts {
 		if updatedAt == g.now {
 			return bytes
 		}
-		bytes, updatedAt = nil, g.now
+		bytes = nil
+		updatedAt = g.now
 		var previous *compaction.Log
 		var size, obsolete float64
 		for n := range st.Spec.Topics[topic].Partitions {
-			l, now := st.Cleaners.CleanedLog(topic, n), g.now.Seconds()
+			l := st.Cleaners.CleanedLog(topic, n)
+			now := g.now.Seconds()
 			if l != previous { // Similar partitions share a log.
 				previous, size = l, l.Size(now)
 				obsolete = min(size, l.Bytes.Between(l.Checkpoint(now), now)) * (1 - l.Survival(l.Checkpoint(now), now, now))

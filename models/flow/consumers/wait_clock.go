@@ -34,7 +34,9 @@ func (c *queueClock) pause(step timespan.Span, cause wait.Parts) {
 	c.extend(step)
 	if c.retry.To > step.From || !slices.Equal(c.shares, cause) {
 		c.record(step.From)
-		c.shares, c.retry, c.pace = append(c.shares[:0], cause...), timespan.Span{}, pace{}
+		c.shares = append(c.shares[:0], cause...)
+		c.retry = timespan.Span{}
+		c.pace = pace{}
 	}
 }
 

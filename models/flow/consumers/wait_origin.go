@@ -47,7 +47,8 @@ func (st *Stage) CompleteOrigin(w *wait.Wait) {
 		index = x.Index
 	}
 	from, to := w.Period()
-	g, period := st.groups[index], timespan.Span{From: sim.Time(from), To: sim.Time(to)}
+	g := st.groups[index]
+	period := timespan.Span{From: sim.Time(from), To: sim.Time(to)}
 	if g.waits != nil {
 		g.waits.recordAssignment(g)
 		g.waits.history.Complete(w, g.spec, g.arrivalsIn(st.Spec))
@@ -64,7 +65,8 @@ func (st *Stage) CompleteOrigin(w *wait.Wait) {
 
 // completePath adds what is known of the brokers for which a group waited in one state during a period.
 func (st *Stage) completePath(path *wait.Path, g *group, state wait.State, period timespan.Span) {
-	reason, cluster := state.Event.Reason(), g.spec.Cluster
+	reason := state.Event.Reason()
+	cluster := g.spec.Cluster
 	if state.Side == wait.Forwarder && g.spec.Forward != nil {
 		cluster = st.Spec.Topics[*g.spec.Forward].Cluster
 	}
@@ -97,7 +99,8 @@ func (st *Stage) sampledPath(x *degradation.Period, g *group, state wait.State) 
 	path := breakdown.MeanOf(slices.DeleteFunc(waits, func(o wait.Observation) bool { return o.Parts.Of(state.Event.Reason()) == 0 })).Origin.Path
 	if state.Side == wait.Forwarder && path.Faults != nil { // In the sample, the group's producer is an ordinary one.
 		path.Faults = new(*path.Faults)
-		path.Faults.Forwarder, path.Faults.Producer = path.Faults.Producer, wait.LinkFault{}
+		path.Faults.Forwarder = path.Faults.Producer
+		path.Faults.Producer = wait.LinkFault{}
 	}
 	return path
 }
@@ -105,7 +108,8 @@ func (st *Stage) sampledPath(x *degradation.Period, g *group, state wait.State) 
 // noteReassignment notes that the group's running members or the owners of its partitions have changed.
 func (w *groupWaits) noteReassignment(g *group) {
 	if w != nil {
-		w.isReassigned, w.reassignedAt = true, g.now
+		w.isReassigned = true
+		w.reassignedAt = g.now
 	}
 }
 

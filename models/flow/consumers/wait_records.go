@@ -64,10 +64,12 @@ func (g *group) topicOf(r waitingRecord) (position int) {
 	if r.partition != backlog.AllPartitions {
 		return g.partitions[r.partition].topicIndex
 	}
-	waited, most := backlog.Range{From: max(0, r.at.Add(-r.age)), To: r.at, Partition: r.partition}, 0.0
+	waited := backlog.Range{From: max(0, r.at.Add(-r.age)), To: r.at, Partition: r.partition}
+	most := 0.0
 	for k := 0; k < len(g.spec.Topics) && len(g.spec.Topics) > 1; k++ {
 		if weight := g.topicWeightInRange(&waited, &g.members[r.member], k); weight > most {
-			position, most = k, weight
+			position = k
+			most = weight
 		}
 	}
 	return position
@@ -119,7 +121,8 @@ func (w *groupWaits) recordLag(g *group, before time.Duration, oldest waitingRec
 	if w == nil {
 		return
 	}
-	r, step := w.previousOldest, timespan.Span{From: g.now, To: g.now.Add(weight)}
+	r := w.previousOldest
+	step := timespan.Span{From: g.now, To: g.now.Add(weight)}
 	if !w.lag.Wants(step.To.Sub(0), max(before, oldest.age)) {
 		w.previousOldest = oldest
 		return

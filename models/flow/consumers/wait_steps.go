@@ -68,7 +68,8 @@ type partitionStall struct {
 func (w *partitionWaits) stallCauseAt(now sim.Time) *breakdown.Cause {
 	var charged partitionStall
 	for _, x := range w.stalls {
-		event, other := x.cause.EventAt(now), charged.cause.EventAt(now)
+		event := x.cause.EventAt(now)
+		other := charged.cause.EventAt(now)
 		if charged.until <= now || x.until > now && (event.Precedes(other) || !other.Precedes(event) && x.until > charged.until) {
 			charged = x
 		}
@@ -115,7 +116,8 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 	}
 	isCutOff := g.isCutOffFromSource()
 	for _, i := range g.laggingMembers {
-		m, clock := &g.members[i], &w.members[i].clock
+		m := &g.members[i]
+		clock := &w.members[i].clock
 		mayPause := isCutOff || max(m.hangsUntil, m.commitReturnsAt, m.batchCallEndsAt) > g.now || g.missedPollTime(m) != 0 ||
 			g.membership.Members[i].Paused
 		if mayPause && w.chargePause(g, i, isCutOff) {
@@ -197,7 +199,8 @@ func (w *groupWaits) chargeWork(g *group, c *queueClock, m *member, replayedFrac
 		return
 	}
 	c.record(g.now)
-	c.shares, c.pace = g.appendTimePerRecord(c.shares[:0], m, w.step), now
+	c.shares = g.appendTimePerRecord(c.shares[:0], m, w.step)
+	c.pace = now
 	replayedFraction = min(1, replayedFraction)
 	replayed := replayedFraction * c.shares.Total()
 	for i := range c.shares {
@@ -383,11 +386,14 @@ func (w *groupWaits) noteMemberEvent(g *group, e *memberEvent) {
 	w.hasFailedOver = w.hasFailedOver && e.kind != memberCrashes && e.kind != memberLeaves
 	switch m := &w.members[e.member]; {
 	case e.kind == memberCrashes:
-		w.rebalanceCause, m.stopCause = wait.RebalanceAfterFailure, wait.RebalanceAfterFailure
+		w.rebalanceCause = wait.RebalanceAfterFailure
+		m.stopCause = wait.RebalanceAfterFailure
 	case e.kind == memberLeaves && int(e.member) < g.desiredMemberCount():
-		w.rebalanceCause, m.stopCause = wait.RebalanceAfterRestart, wait.RebalanceAfterRestart
+		w.rebalanceCause = wait.RebalanceAfterRestart
+		m.stopCause = wait.RebalanceAfterRestart
 	case e.kind == memberLeaves, e.kind == memberStarts && m.stopCause == "":
-		w.rebalanceCause, m.stopCause = wait.RebalanceAfterScaling, ""
+		w.rebalanceCause = wait.RebalanceAfterScaling
+		m.stopCause = ""
 	case e.kind == memberStarts:
 		w.rebalanceCause = m.stopCause
 	case e.kind == memberPauses, e.kind == memberResumes,
@@ -406,7 +412,8 @@ func (w *groupWaits) noteRebalance(cause wait.Event) {
 // noteBlockedCommits notes that the members' next commits return at the given time.
 func (w *groupWaits) noteBlockedCommits(until sim.Time, cause wait.Event) {
 	if w != nil {
-		w.commitBlockedUntil, w.blockedCommitCause = until, cause
+		w.commitBlockedUntil = until
+		w.blockedCommitCause = cause
 	}
 }
 
@@ -438,6 +445,7 @@ func (w *groupWaits) noteDelay(p int32, cause wait.State) {
 // noteFlush notes that producers hold back records of a partition until the given time, although it is readable.
 func (w *groupWaits) noteFlush(p int32, until sim.Time, cause wait.Event) {
 	if w != nil && until > w.partitions[p].flushedAt {
-		w.partitions[p].flushedAt, w.partitions[p].flushCause = until, cause
+		w.partitions[p].flushedAt = until
+		w.partitions[p].flushCause = cause
 	}
 }

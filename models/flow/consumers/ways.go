@@ -30,7 +30,8 @@ func (g *group) countRedelivered(topic int, how way.Way, records float64) {
 func (g *group) noteRewind(x *groupPartition, how way.Way, at sim.Time) {
 	for i := range x.backlog {
 		if l := &x.backlog[i]; l.Redelivered && l.Way == way.None {
-			l.Way, g.metrics.rewoundAt[how] = how, at
+			l.Way = how
+			g.metrics.rewoundAt[how] = at
 		}
 	}
 }
@@ -58,7 +59,8 @@ func (g *group) handoverWay(v *rebalance.OwnershipChange) way.Way {
 // first attempt with its transaction, so only the committed records that a group_switch repeats count for it.
 func (o Outcome) Rereads(topicPosition int) effects.History {
 	v := &o.group.metrics
-	ways, records := v.duplicateWaysByTopic[topicPosition], v.duplicatesByTopic[topicPosition]
+	ways := v.duplicateWaysByTopic[topicPosition]
+	records := v.duplicatesByTopic[topicPosition]
 	if o.Spec.Delivery == scenario.ExactlyOnce {
 		ways = slices.DeleteFunc(slices.Clone(ways), func(c way.Count) bool { return !c.Way.IsSwitch() })
 		records = min(records, v.rewoundByTopic[topicPosition])

@@ -19,7 +19,8 @@ func (g *group) noteLaggingReplay(x *groupPartition, processed timespan.Span, re
 	if g.metrics.replayedRecords == nil || processed.To <= processed.From {
 		return
 	}
-	to, rate := processed.To, 0.0
+	to := processed.To
+	rate := 0.0
 	for _, l := range x.backlog {
 		if l.Count > backlog.Epsilon && (l.From != processed.From || l.To != processed.To) {
 			to = min(to, l.From)

@@ -127,14 +127,16 @@ func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd 
 			for n < len(spans) && spans[n].From == spans[n-1].To {
 				n++
 			}
-			series, share := spans[:n], 1/float64(input.PartitionCount())
-			all, spans = append(all, windows.Disturbance{
+			series := spans[:n]
+			share := 1 / float64(input.PartitionCount())
+			all = append(all, windows.Disturbance{
 				Kind: windows.Delay, From: series[0].From, To: series[n-1].To,
 				FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
 					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
 				},
-			}), spans[n:]
+			})
+			spans = spans[n:]
 		}
 	}
 	return all

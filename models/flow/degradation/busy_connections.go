@@ -36,7 +36,8 @@ func mayLimitThroughput(b setup.BusyConnections) bool {
 func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
 	all := make([]setup.BusyConnections, len(p.Spec.Clusters))
 	for _, l := range p.Spec.ConnectionLoads() {
-		b, brokers := &all[l.Cluster], p.Spec.Clusters[l.Cluster].Brokers
+		b := &all[l.Cluster]
+		brokers := p.Spec.Clusters[l.Cluster].Brokers
 		limit := l.Limit()
 		if l.IsReplication() {
 			l.BytesPerSecond = max(l.BytesPerSecond, hottestPartitionLoad(p, l.Cluster))
@@ -77,15 +78,18 @@ func fetcherLimitOnSharedNetwork(p *setup.Scenario, cluster int) float64 {
 // without an explicit assignment are spread evenly.
 func busiestNetworkLoad(p *setup.Scenario, cluster int) (busiest float64) {
 	type traffic struct{ in, out float64 }
-	c, groupCounts := &p.Spec.Clusters[cluster], p.GroupCountsByTopic()
-	spread, assigned := traffic{}, make([]traffic, len(c.Brokers))
+	c := &p.Spec.Clusters[cluster]
+	groupCounts := p.GroupCountsByTopic()
+	spread := traffic{}
+	assigned := make([]traffic, len(c.Brokers))
 	for i := range p.Streams {
 		s := &p.Streams[i]
 		t := &p.Spec.Topics[s.TopicIndex]
 		if t.Cluster != cluster {
 			continue
 		}
-		bytes, readers := peakBytesPerSecond(p, s), float64(t.ReplicationFactor-1+groupCounts[s.TopicIndex])
+		bytes := peakBytesPerSecond(p, s)
+		readers := float64(t.ReplicationFactor - 1 + groupCounts[s.TopicIndex])
 		if t.Assignment == nil {
 			spread.in += float64(bytes * float64(t.ReplicationFactor))
 			spread.out += float64(bytes * readers)
@@ -119,7 +123,8 @@ func peakBytesPerSecond(p *setup.Scenario, s *recordstream.Stream) float64 {
 func hottestPartitionLoad(p *setup.Scenario, cluster int) (hottest float64) {
 	for i := range p.Streams {
 		s := &p.Streams[i]
-		t, producer := &p.Spec.Topics[s.TopicIndex], &p.Spec.Producers[s.ProducerIndex]
+		t := &p.Spec.Topics[s.TopicIndex]
+		producer := &p.Spec.Producers[s.ProducerIndex]
 		if t.Cluster != cluster || t.ReplicationFactor == 1 || producer.Keys.Count == 0 {
 			continue
 		}
@@ -200,7 +205,8 @@ func (st *Stage) faultsAboveLoad(x *Period, fraction float64) (faults []degradin
 		return bytes
 	}
 	var spans []timespan.Span
-	limit, step := fraction*load(x.Span), max(time.Second, x.To.Sub(0)/maxSteps)
+	limit := fraction * load(x.Span)
+	step := max(time.Second, x.To.Sub(0)/maxSteps)
 	for at := sim.Time(0); at < x.To; at = at.Add(step) {
 		if span := (timespan.Span{From: at, To: min(x.To, at.Add(step))}); load(span) > limit {
 			spans = append(spans, span)

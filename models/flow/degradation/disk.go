@@ -83,18 +83,23 @@ func (st *Stage) simulateSlowDisk(
 ) (periods []throttledDiskPeriod) {
 	machine := *st.Cluster.Broker(broker).Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
-	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)
+	disk := host.NewDisk(&machine, 1, 0)
+	full := host.ThrottledDirtyBytes(&machine)
 	st.Cluster.SetPlacementToTime(span.From)
-	bytesPerRecord, period, appended := st.hostedBytesPerRecord(sharers), setup.NoIndex, 1.0
+	bytesPerRecord := st.hostedBytesPerRecord(sharers)
+	period := setup.NoIndex
+	appended := 1.0
 	for now := max(0, span.From.Add(-diskWarmup)); now < span.To; {
 		next := nextDiskStep(now, span)
 		if i := slices.IndexFunc(unthrottled, func(x Period) bool { return x.From <= now && now < x.To }); i != period {
-			period, appended = i, 1
+			period = i
+			appended = 1
 			if i >= 0 {
 				appended = st.appendedFraction(&unthrottled[i], sharers)
 			}
 		}
-		load, wanted := st.loadSpanOf(timespan.Span{From: now, To: next}), 0.0
+		load := st.loadSpanOf(timespan.Span{From: now, To: next})
+		wanted := 0.0
 		for i, bytes := range bytesPerRecord {
 			wanted += appended * bytes * st.Streams[i].RecordsBetween(load.From, load.To) * float64(next-now) /
 				float64(load.To-load.From)
@@ -126,7 +131,9 @@ func (st *Stage) simulateSlowDisk(
 func appendThrottledStep(periods []throttledDiskPeriod, x throttledDiskPeriod) []throttledDiskPeriod {
 	if n := len(periods); n > 0 && periods[n-1].To == x.From && periods[n-1].isCreditUsedUp == x.isCreditUsedUp {
 		last := &periods[n-1]
-		last.To, last.acceptedBytes, last.writtenBytes = x.To, last.acceptedBytes+x.acceptedBytes, last.writtenBytes+x.writtenBytes
+		last.To = x.To
+		last.acceptedBytes += x.acceptedBytes
+		last.writtenBytes += x.writtenBytes
 		return periods
 	}
 	return append(periods, x)
@@ -145,13 +152,15 @@ func nextDiskStep(now sim.Time, slow timespan.Span) sim.Time {
 // logs during a period.
 func (st *Stage) appendedFraction(x *Period, brokers []kafka.BrokerID) float64 {
 	bytes := st.BytesByPartition(func(s *recordstream.Stream) float64 { return s.PeakRate(x.From, x.To) })
-	offered, missing := backlog.Epsilon, 0.0
+	offered := backlog.Epsilon
+	missing := 0.0
 	for k, topic := range x.Request.Topics {
 		for n, r := range x.AtPeakLoad.Topics[k].Partitions {
 			p := st.Cluster.FirstPartition(topic.TopicIndex) + n
 			for _, b := range st.Cluster.Replicas(int32(p)) {
 				if slices.Contains(brokers, b) {
-					offered, missing = offered+bytes[p], missing+float64(bytes[p]*r.AppendDeficit)
+					offered += bytes[p]
+					missing += float64(bytes[p] * r.AppendDeficit)
 				}
 			}
 		}

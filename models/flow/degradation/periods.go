@@ -143,7 +143,8 @@ func (st *Stage) loadSpanOf(x timespan.Span) timespan.Span {
 // localPlacementOf returns the replicas of a topic's partitions, with the broker IDs that they have
 // within their cluster.
 func (st *Stage) localPlacementOf(topic int) [][]int {
-	placement, offset := make([][]int, st.Spec.Topics[topic].Partitions), st.Cluster.BrokerIDOffset(st.Spec.Topics[topic].Cluster)
+	placement := make([][]int, st.Spec.Topics[topic].Partitions)
+	offset := st.Cluster.BrokerIDOffset(st.Spec.Topics[topic].Cluster)
 	for n := range placement {
 		for _, b := range st.Cluster.ReplicasOf(topic, n) {
 			placement[n] = append(placement[n], int(b)-offset)
@@ -172,14 +173,17 @@ func (st *Stage) requestsAtPeakAndMean(x *Period) (peak, mean impact.Degradation
 	load := st.loadSpanOf(x.Span)
 	peak, mean = x.Request, x.Request
 	peak.Writers, mean.Writers = slices.Clone(peak.Writers), slices.Clone(mean.Writers)
-	peakSum, meanSum := 0.0, 0.0
+	peakSum := 0.0
+	meanSum := 0.0
 	for w, i := range x.StreamIndexesByWriter {
 		s := &st.Streams[i]
-		highest, peakRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To)
+		highest := s.PeakRate(0, s.RateCurve().End())
+		peakRate := s.PeakRate(load.From, load.To)
 		meanRate := s.RecordsBetween(load.From, load.To) / load.To.Sub(load.From).Seconds()
 		peak.Writers[w].Rate.Peak = unit.Rate(x.StreamSharesByWriter[w] * roundRateUp(peakRate, highest))
 		mean.Writers[w].Rate.Peak = unit.Rate(x.StreamSharesByWriter[w] * roundRateUp(meanRate, highest))
-		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
+		peakSum += peakRate
+		meanSum += meanRate
 	}
 	return peak, mean, meanSum*math.Sqrt2 < peakSum
 }

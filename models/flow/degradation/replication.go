@@ -158,7 +158,8 @@ func (st *Stage) recordUnderReplication(p int32, from sim.Time, o *impact.Outcom
 // broker ID. As in package catchup, it uses the spare capacity of its machine and its fetchers, and
 // its page cache absorbs the first bytes.
 func (st *Stage) followerCatchUpTimes(x *Period, lags []replicationLag) []time.Duration {
-	times, missing := make([]time.Duration, st.Cluster.BrokerCount()+1), make([]float64, st.Cluster.BrokerCount()+1)
+	times := make([]time.Duration, st.Cluster.BrokerCount()+1)
+	missing := make([]float64, st.Cluster.BrokerCount()+1)
 	for p := range lags {
 		missing[lags[p].follower] += lags[p].missingBytes
 	}
@@ -167,11 +168,13 @@ func (st *Stage) followerCatchUpTimes(x *Period, lags []replicationLag) []time.D
 		if missing[b] == 0 {
 			continue
 		}
-		written, broker := 0.0, st.Cluster.Broker(b)
+		written := 0.0
+		broker := st.Cluster.Broker(b)
 		for i, bytes := range st.hostedBytesPerRecord([]kafka.BrokerID{b}) {
 			written += bytes * st.Streams[i].RateAt(x.To)
 		}
-		credit, headroom := load.NewBurstCredit(broker.Hardware), host.DirtyHeadroomBytes(broker.Hardware, written)
+		credit := load.NewBurstCredit(broker.Hardware)
+		headroom := host.DirtyHeadroomBytes(broker.Hardware, written)
 		traffic := load.Traffic{NetworkIn: written, NetworkOut: written, DiskWrite: written}
 		spare := credit.SpareCapacity(&traffic, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))
 		fetchers := c.Config.ReplicaFetchers * min(len(c.Brokers)-1, len(st.Cluster.PartitionsOn(b)))

@@ -54,7 +54,8 @@ func (st *Stage) resolveDegradations() [][]degradingFault {
 			x := degradingFault{Span: span, scenarioFault: f}
 			st.resolveDegradedSides(&x, c, &random)
 			if !x.sides[0].isEmpty() && x.sides[1].isEmpty() == (len(f.Between[1]) == 0) {
-				all[c], isSkipped = append(all[c], x), false
+				all[c] = append(all[c], x)
+				isSkipped = false
 			}
 		}
 		reason := "its targets match no running node within one cluster"
@@ -117,7 +118,8 @@ func (st *Stage) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *scenar
 // addDegradedController adds a dedicated controller, or the broker that runs the controller in
 // combined mode.
 func (st *Stage) addDegradedController(n *degradedNodes, t *scenario.Target, random *rng.Stream) {
-	c, id := &st.Spec.Clusters[t.Cluster], t.Node
+	c := &st.Spec.Clusters[t.Cluster]
+	id := t.Node
 	if c.Controllers > 0 {
 		n.others = append(n.others, scenario.Target{Kind: t.Kind, Node: id})
 		return
@@ -138,11 +140,15 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.ProducerIndex}
 	if s.ForwardingGroupIndex != setup.NoIndex {
 		g := &st.Spec.Groups[s.ForwardingGroupIndex]
-		w.Client, w.Config, w.Instances = g.Writer.Client, g.Writer.Config, max(1, g.Members)
-		w.CommitEvery, w.Arrivals = g.Writer.CommitEvery, scenario.PoissonArrivals
+		w.Client = g.Writer.Client
+		w.Config = g.Writer.Config
+		w.Instances = max(1, g.Members)
+		w.CommitEvery = g.Writer.CommitEvery
+		w.Arrivals = scenario.PoissonArrivals
 		client = scenario.Target{Kind: scenario.TargetGroupMember, Group: s.ForwardingGroupIndex}
 	}
-	w.Topic, w.Rate = len(x.Request.Topics), scenario.RateCurve{}
+	w.Topic = len(x.Request.Topics)
+	w.Rate = scenario.RateCurve{}
 	for n := range w.RecordFractionByPartition {
 		w.RecordFractionByPartition[n] = s.RecordFractionOfPartition(n)
 	}
@@ -164,7 +170,8 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 				}
 			}
 		}
-		x.Request.Writers, x.StreamIndexesByWriter = append(x.Request.Writers, w), append(x.StreamIndexesByWriter, streamIndex)
+		x.Request.Writers = append(x.Request.Writers, w)
+		x.StreamIndexesByWriter = append(x.StreamIndexesByWriter, streamIndex)
 		x.StreamSharesByWriter = append(x.StreamSharesByWriter, float64(w.Instances)/float64(instances))
 	}
 }

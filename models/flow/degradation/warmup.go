@@ -36,9 +36,11 @@ func (st *Stage) warmupFaults() map[int][]degradingFault {
 }
 
 func (st *Stage) warmupFault(b *faults.BrokerFault, broker kafka.BrokerID) (f degradingFault, ok bool) {
-	mean, start := st.Load.MeanLoadOf(broker), b.LogRecoveryEnd()
+	mean := st.Load.MeanLoadOf(broker)
+	start := b.LogRecoveryEnd()
 	h, traffic := mean.Hardware, mean.TrafficAt(start, len(mean.Brokers))
-	w, bytes := host.JITWarmupOf(h), traffic.CPUUtilization(h)
+	w := host.JITWarmupOf(h)
+	bytes := traffic.CPUUtilization(h)
 	progress, slowdown := w.ProgressPerSecond(h, math.Inf(1))
 	if bytes*slowdown < minWarmupUtilization {
 		return f, false

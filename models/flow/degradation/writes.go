@@ -21,7 +21,8 @@ const recoveryLimitDuration = 10 * time.Minute
 
 // applyDegradedWrites adds the write limits and the longest write stalls of a period.
 func (st *Stage) applyDegradedWrites(x *Period) {
-	offsetByStream, slowsFetches := map[int]float64{}, slices.ContainsFunc(x.Request.Faults, affectsFetches)
+	offsetByStream := map[int]float64{}
+	slowsFetches := slices.ContainsFunc(x.Request.Faults, affectsFetches)
 	for w, i := range x.StreamIndexesByWriter {
 		offset := offsetByStream[i]
 		for _, l := range x.AtPeakLoad.Writers[w].Limits {
@@ -32,11 +33,13 @@ func (st *Stage) applyDegradedWrites(x *Period) {
 			}
 			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			if x.saturation != nil && x.saturation.IsComplete {
-				limit.HasSampledAckGap, limit.HasSampledStalls = true, true
+				limit.HasSampledAckGap = true
+				limit.HasSampledStalls = true
 			}
 			st.Effects.AddWriteLimit(limit)
 			limit.Span = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}
-			limit.MaxRecordsPerSecond, limit.SlowsFetches = l.RecoveryRecordsPerSecond, false
+			limit.MaxRecordsPerSecond = l.RecoveryRecordsPerSecond
+			limit.SlowsFetches = false
 			limit.Cause = breakdown.CauseOf(wait.EarlierRequests)
 			// A lower rate is noise, or an overload that package overload covers.
 			if limit.MaxRecordsPerSecond > fraction*st.Streams[i].PeakRate(limit.From, limit.To) {

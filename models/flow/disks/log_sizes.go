@@ -31,7 +31,8 @@ func (st *Stage) logSizes(at sim.Time, excess float64) []float64 {
 		if st.IsCleaned(t) {
 			continue
 		}
-		rate, size := math.NaN(), 0.0
+		rate := math.NaN()
+		size := 0.0
 		for p := range st.PartitionsOfTopic(t) {
 			if all[p] != rate { // Without keys, all partitions have the same rate.
 				rate = all[p]
@@ -136,7 +137,8 @@ func (st *Stage) withLocalSizes(logs []float64, at sim.Time, excess float64) []f
 	if !st.HasTieredStorage {
 		return logs
 	}
-	recent, tiered := st.meanWriteRates(at, LocalRetentionTime), st.Tiered()
+	recent := st.meanWriteRates(at, LocalRetentionTime)
+	tiered := st.Tiered()
 	overall := st.meanWriteRates(at, func(*scenario.TopicConfig) time.Duration { return scenario.Forever })
 	for t := range st.Spec.Topics {
 		if st.TopicAt(t, at).Config.IsTiered() {

@@ -46,9 +46,11 @@ func (st *Stage) TieredCounts() *tally.TieredStorage {
 		for p := range st.PartitionsOfTopic(t) {
 			ledUntil := sim.Time(0)
 			for _, b := range st.Cluster.Replicas(int32(p)) {
-				upUntil, hasLog := end, true
+				upUntil := end
+				hasLog := true
 				if i := faults.ActiveFaultIndex(st.Faults.BrokerFaults(), b, end); i >= 0 {
-					upUntil, hasLog = st.Faults.BrokerFaults()[i].At, !st.Faults.BrokerFaults()[i].LosesLogs()
+					upUntil = st.Faults.BrokerFaults()[i].At
+					hasLog = !st.Faults.BrokerFaults()[i].LosesLogs()
 				}
 				ledUntil = max(ledUntil, upUntil)
 				if hasLog && upUntil < end && st.fullDiskLogs[b] != nil {
@@ -78,7 +80,9 @@ func (st *Stage) pendingUploadBytes(s *tieredSnapshot, t, p int) float64 {
 
 // addRemoteLog adds the uploads and the remote size of partition p of topic t to c.
 func (st *Stage) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t, p int) {
-	topic, recent, retained := st.TopicAt(t, s.at), s.recentRates[p], s.retainedRates[p]
+	topic := st.TopicAt(t, s.at)
+	recent := s.recentRates[p]
+	retained := s.retainedRates[p]
 	if !topic.Config.IsTiered() {
 		return
 	}

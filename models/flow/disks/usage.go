@@ -47,7 +47,8 @@ func (st *Stage) SimulateDiskUsage() (diskFull []faults.BrokerFault) {
 		undeleted := st.pendingDeletionBytesByBroker(to, moved)
 		for i, used := range st.diskUsageByBroker(to, logs) {
 			used += undeleted[i]
-			b, size := kafka.BrokerID(i+1), float64(st.Cluster.Brokers()[i].Hardware.Disk)
+			b := kafka.BrokerID(i + 1)
+			size := float64(st.Cluster.Brokers()[i].Hardware.Disk)
 			if size == 0 || faults.IsDown(diskFull, b, to) || faults.IsDown(st.Faults.BrokerFaults(), b, to) {
 				continue
 			}

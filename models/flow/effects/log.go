@@ -47,14 +47,17 @@ type Log struct {
 
 // Start creates the empty lists for each topic, producer and group.
 func (log *Log) Start() {
-	topics, groups := len(log.Spec.Topics), len(log.Spec.Groups)
+	topics := len(log.Spec.Topics)
+	groups := len(log.Spec.Groups)
 	log.topicResults = make([]tally.Topic, topics)
 	for t := range log.topicResults {
 		log.topicResults[t].FailoverTimes = new(stats.Sketch)
 	}
 	log.losses = setup.NewByProducerTopic[RecordLosses](log.Spec)
-	log.lossWays, log.writesByStream = setup.NewByProducerTopic[way.Writes](log.Spec), map[*recordstream.Stream]StreamWrites{}
-	log.readOutagesByGroup, log.forwardingStallsByGroup = make([][]ReadOutage, groups), make([][]StreamStall, groups)
+	log.lossWays = setup.NewByProducerTopic[way.Writes](log.Spec)
+	log.writesByStream = map[*recordstream.Stream]StreamWrites{}
+	log.readOutagesByGroup = make([][]ReadOutage, groups)
+	log.forwardingStallsByGroup = make([][]StreamStall, groups)
 	log.partitionReleasesByGroup = map[int][]PartitionRelease{}
 }
 

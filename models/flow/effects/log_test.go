@@ -43,7 +43,8 @@ func TestLossesAreDividedAmongProducers(t *testing.T) {
 		// After one second, the partition holds only 50 records of the small producer.
 		{"no more than was written", []bool{true, false}, time.Second, [2]float64{0, 50}, [2]float64{30, 10}},
 	} {
-		log, at := newLog(t), sim.Time(c.at)
+		log := newLog(t)
+		at := sim.Time(c.at)
 		partition := int32(log.Cluster.FirstPartition(1))
 		log.DistributeLosses(partition, c.safe, at, at, effects.RecordLosses{LostAcked: 100, Duplicated: 40}, way.Writes{})
 		for p, byTopic := range log.Losses() {
@@ -56,7 +57,8 @@ func TestLossesAreDividedAmongProducers(t *testing.T) {
 
 func TestRetriesDuplicateOnlyRecordsWithoutIdempotence(t *testing.T) {
 	t.Parallel()
-	log, at := newLog(t), sim.Time(time.Minute)
+	log := newLog(t)
+	at := sim.Time(time.Minute)
 	log.DistributeLosses(int32(log.Cluster.FirstPartition(1)), []bool{true, false}, at, at, effects.RecordLosses{Duplicated: 40},
 		way.Writes{Duplicated: way.Of(way.SentAgain, 1, time.Minute)})
 	for stream, want := range []float64{0, 40} {
@@ -68,7 +70,8 @@ func TestRetriesDuplicateOnlyRecordsWithoutIdempotence(t *testing.T) {
 
 func TestOpenTransactionBlocksOnlyCommittedReads(t *testing.T) {
 	t.Parallel()
-	log, held := newLog(t), flowtest.Seconds(10, 70)
+	log := newLog(t)
+	held := flowtest.Seconds(10, 70)
 	log.HoldBackCommittedReads(1, 1, held)
 	if got := log.ReadOutagesOf(0); len(got) > 0 {
 		t.Errorf("the read_uncommitted group has outages: %+v", got)

@@ -41,7 +41,8 @@ func (log *Log) RaiseRecurringStall(topic int, length time.Duration, o wait.Obse
 	})])
 	writer.Path = o.Origin.Path
 	o.Origin = writer
-	r, end := &log.stallWaitsByTopic[topic], log.MeasuredPartOf(period).To.Sub(0)
+	r := &log.stallWaitsByTopic[topic]
+	end := log.MeasuredPartOf(period).To.Sub(0)
 	o.At = min(period.From.Sub(0)+length, end)
 	r.Observe(&o)
 	r.Chart(o.At, end, func(time.Duration) wait.Parts { return o.Parts })

@@ -41,7 +41,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 		s := &log.Streams[i]
 		share := s.RecordFractionOfPartition(number)
 		writes := share * s.RateAt(at)
-		part, lossFraction := writes/sum, writes/sum
+		part := writes / sum
+		lossFraction := writes / sum
 		if unsafeRate > 0 {
 			lossFraction = writes / unsafeRate
 			if safe[k] {
@@ -98,7 +99,9 @@ func (log *Log) relayFailedRecordsAgain(s *recordstream.Stream, own *RecordLosse
 		again := RecordLosses{Duplicated: own.WrittenButReportedFailed + own.ExpiredButWritten - own.NeverRead}
 		log.AddLosses(s, again, way.Writes{Duplicated: way.Of(way.RelayedAgain, 1, at.Sub(0))})
 	}
-	own.WrittenButReportedFailed, own.ExpiredButWritten, own.NeverRead = 0, 0, 0
+	own.WrittenButReportedFailed = 0
+	own.ExpiredButWritten = 0
+	own.NeverRead = 0
 }
 
 // rateOfRetriedWrites returns the records/s that producers without idempotence write to a partition, if only they can
@@ -126,7 +129,8 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 		return
 	}
 	topic, number := log.Cluster.TopicOf(p)
-	rates, total := make([]float64, len(log.StreamIndexesByTopic[topic])), 0.0
+	rates := make([]float64, len(log.StreamIndexesByTopic[topic]))
+	total := 0.0
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		if s := &log.Streams[i]; s.Config.Acks == scenario.AcksNone {
 			rates[k] = s.RecordFractionOfPartition(number) * s.RateAt(at)
@@ -135,7 +139,8 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 	}
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		if rates[k] > 0 {
-			s, lost := &log.Streams[i], records*rates[k]/total
+			s := &log.Streams[i]
+			lost := records * rates[k] / total
 			log.AddLosses(s, RecordLosses{LostUnconfirmed: lost}, way.Writes{LostUnconfirmed: ways})
 			log.notePartitionLoss(PartitionLoss{Stream: s, partitionNumber: number, at: at, Lost: lost})
 		}
@@ -157,7 +162,8 @@ func (log *Log) AddLosses(s *recordstream.Stream, more RecordLosses, ways way.Wr
 	w.LostUnconfirmed.Merge(ways.LostUnconfirmed)
 	w.Truncated.Merge(ways.Truncated)
 	w.Duplicated.Merge(ways.Duplicated)
-	ofStream, keepsTimes := log.writesByStream[s], len(log.StandbyGroups) > 0
+	ofStream := log.writesByStream[s]
+	keepsTimes := len(log.StandbyGroups) > 0
 	ofStream.LostAcked.Note(keepsTimes, ways.LostAcked...)
 	ofStream.LostUnconfirmed.Note(keepsTimes, ways.LostUnconfirmed...)
 	ofStream.Duplicated.Note(keepsTimes, ways.Duplicated...)
@@ -217,7 +223,9 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 	}
 	for i := len(log.truncations) - 1; i >= 0 && log.truncations[i].At == t.At; i-- {
 		if x := &log.truncations[i]; x.Stream == t.Stream {
-			x.RecordFraction, x.Truncated, x.Lost = x.RecordFraction+t.RecordFraction, x.Truncated+t.Truncated, x.Lost+t.Lost
+			x.RecordFraction += t.RecordFraction
+			x.Truncated += t.Truncated
+			x.Lost += t.Lost
 			x.ByPartition[partition] += t.Truncated
 			return
 		}

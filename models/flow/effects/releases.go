@@ -38,7 +38,8 @@ type RecordRelease struct {
 // ShiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
 // connections to one broker. Other connections recover independently, so their delays lie in between.
 func (f *FlushSchedule) ShiftForLeader(leader kafka.BrokerID) {
-	sampled, fraction := slices.Clone(f.Delays), PhaseOfLeader(leader)
+	sampled := slices.Clone(f.Delays)
+	fraction := PhaseOfLeader(leader)
 	for i := 1; i < len(sampled)-1; i++ {
 		f.Delays[i] += timespan.Scale(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}

@@ -52,7 +52,8 @@ func (h *Histogram) AddBehind(from, to sim.Time, records float64, streamTime sim
 	to = max(to, from+1)
 	h.total += records
 	for bin := from - from%h.binWidth; bin < to; bin += h.binWidth {
-		b, end := h.bins[bin], min(to, bin+h.binWidth)
+		b := h.bins[bin]
+		end := min(to, bin+h.binWidth)
 		h.bins[bin] = recordBin{
 			b.records + records*float64(end-max(from, bin))/float64(to-from), max(b.streamTime, streamTime, end-1),
 		}

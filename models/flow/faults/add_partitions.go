@@ -49,9 +49,11 @@ func (st *Stage) partitionFractions(s *recordstream.Stream, count int) []float64
 // discoveryTimes returns when each client that writes a record stream discovers the partitions
 // that are added at the given time, in ascending order.
 func (st *Stage) discoveryTimes(s *recordstream.Stream, addedAt sim.Time) []sim.Time {
-	name, instances := "producer/"+st.Spec.Producers[s.ProducerIndex].Name, st.Spec.Producers[s.ProducerIndex].Instances
+	name := "producer/" + st.Spec.Producers[s.ProducerIndex].Name
+	instances := st.Spec.Producers[s.ProducerIndex].Instances
 	if s.ForwardingGroupIndex != setup.NoIndex {
-		name, instances = "writer/"+st.Spec.Groups[s.ForwardingGroupIndex].Name, st.Spec.Groups[s.ForwardingGroupIndex].Members
+		name = "writer/" + st.Spec.Groups[s.ForwardingGroupIndex].Name
+		instances = st.Spec.Groups[s.ForwardingGroupIndex].Members
 	}
 	times := make([]sim.Time, max(1, instances))
 	for i := range times {

@@ -17,7 +17,8 @@ func (b *BrokerFault) StartCatchUp() { b.CatchUpTime = scenario.Forever }
 // SetCatchUpTimes stores the catch-up times of the partitions that need any, sorted by partition. Unless
 // isComplete is set, the brokers never get back in sync.
 func (b *BrokerFault) SetCatchUpTimes(partitions []PartitionCatchUp, isComplete bool) {
-	b.CatchUpTime, b.PartitionCatchUps = 0, partitions
+	b.CatchUpTime = 0
+	b.PartitionCatchUps = partitions
 	for _, c := range partitions {
 		b.CatchUpTime = max(b.CatchUpTime, c.Duration)
 	}
@@ -31,7 +32,8 @@ func (b *BrokerFault) SetCatchUpTimes(partitions []PartitionCatchUp, isComplete 
 func (st *Stage) CopyCatchUpToFencedBrokers() {
 	for i := range st.brokerFaults {
 		if b := &st.brokerFaults[i]; b.Partition != nil {
-			b.CatchUpTime, b.PartitionCatchUps = b.Partition.CatchUp.CatchUpTime, b.Partition.CatchUp.PartitionCatchUps
+			b.CatchUpTime = b.Partition.CatchUp.CatchUpTime
+			b.PartitionCatchUps = b.Partition.CatchUp.PartitionCatchUps
 		}
 	}
 }
@@ -60,7 +62,8 @@ func (b *BrokerFault) MarkAsDiskLoss() { b.Kind = scenario.DiskLoss }
 func (st *Stage) RestorePlannedDowntimes() {
 	for i := range st.brokerFaults {
 		if b := &st.brokerFaults[i]; b.plannedDowntime > 0 {
-			b.Downtime, b.plannedDowntime = b.plannedDowntime, 0
+			b.Downtime = b.plannedDowntime
+			b.plannedDowntime = 0
 		}
 	}
 }

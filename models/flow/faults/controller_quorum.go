@@ -51,7 +51,8 @@ func (st *Stage) targetVoter(t *scenario.Target, all []BrokerFault, at sim.Time)
 // of the controller's broker and is appended to all. The second result is the reason why the fault
 // was skipped, if it was.
 func (st *Stage) appendControllerFault(all []BrokerFault, f *scenario.Fault) ([]BrokerFault, string) {
-	at, clusterIndex := sim.Time(f.At), f.Target.Cluster
+	at := sim.Time(f.At)
+	clusterIndex := f.Target.Cluster
 	voter := st.targetVoter(&f.Target, all, at)
 	if voter == setup.NoIndex {
 		return all, "no controller is active"
@@ -126,7 +127,8 @@ func (st *Stage) SimulateQuorum(clusterIndex int, all []BrokerFault) quorum.Hist
 // isVoterIsolated reports whether network partitions keep a controller from reaching a majority of
 // the voters, counting itself.
 func (st *Stage) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool {
-	voters, reachable := st.Spec.Clusters[clusterIndex].VoterCount(), 0
+	voters := st.Spec.Clusters[clusterIndex].VoterCount()
+	reachable := 0
 	for other := range voters {
 		if other == voter || !slices.ContainsFunc(st.networkPartitions, func(p *NetworkPartition) bool {
 			return p.ClusterIndex == clusterIndex && p.Contains(at) && p.VoterSides[voter].IsCutOffFrom(p.VoterSides[other])
@@ -268,7 +270,8 @@ func markQuorumLoss(c *topology.Topology, spec *scenario.Spec, all []BrokerFault
 		if len(voters) == 0 {
 			continue
 		}
-		clusterIndex, down := c.ClusterOf(b.Brokers[0]), slices.Clone(voters)
+		clusterIndex := c.ClusterOf(b.Brokers[0])
+		down := slices.Clone(voters)
 		for k := range all {
 			if x := &all[k]; x.At < b.RestartAt() && b.At < x.RestartAt() && c.ClusterOf(x.Brokers[0]) == clusterIndex {
 				down = append(down, colocatedControllers(c, spec, x)...)

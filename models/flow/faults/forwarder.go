@@ -36,7 +36,8 @@ func (st *Stage) WaitOfForwardedRecords(s *recordstream.Stream, partition int, f
 // periodOfMembers returns when a group's members start, and when they first end with a failover or a region from the given
 // time on. A member that closes gives up its last request after request.timeout.ms.
 func (st *Stage) periodOfMembers(group int, at sim.Time) timespan.Span {
-	g, period := &st.Spec.Groups[group], timespan.Span{To: sim.Never}
+	g := &st.Spec.Groups[group]
+	period := timespan.Span{To: sim.Never}
 	if x := st.StandbyGroups.WithIndex(group); x != nil {
 		period.From = sim.Time(x.ResumeAt)
 	}

@@ -26,7 +26,8 @@ func (st *Stage) appendNetworkPartition(all []BrokerFault, f *scenario.Fault, ra
 		if !st.blocksAnyLink(p) {
 			continue
 		}
-		st.networkPartitions, skipReason = append(st.networkPartitions, p), ""
+		st.networkPartitions = append(st.networkPartitions, p)
+		skipReason = ""
 		p.CatchUp = p.FaultOf(slices.DeleteFunc(st.Cluster.BrokersOf(clusterIndex), func(b kafka.BrokerID) bool {
 			return p.BrokerSides[b] == 0
 		}))
@@ -108,7 +109,8 @@ func (p *NetworkPartition) addClients(spec *scenario.Spec, t *scenario.Target, s
 			p.ClientSides |= side
 		}
 	case scenario.TargetProducer:
-		p.ProducerSides[t.Producer], p.producerShare[t.Producer] = p.ProducerSides[t.Producer]|side, 1
+		p.ProducerSides[t.Producer] = p.ProducerSides[t.Producer] | side
+		p.producerShare[t.Producer] = 1
 	case scenario.TargetService:
 		p.addServiceProducer(spec, t, side)
 	case scenario.TargetGroupMember:
@@ -170,7 +172,8 @@ func (st *Stage) addServers(p *NetworkPartition, t *scenario.Target, side SideSe
 		}
 		return ""
 	}
-	activeID, activeTarget := 0, scenario.Target{Kind: scenario.TargetActiveController, Cluster: p.ClusterIndex}
+	activeID := 0
+	activeTarget := scenario.Target{Kind: scenario.TargetActiveController, Cluster: p.ClusterIndex}
 	if t.Kind == scenario.TargetRack && p.scenarioFault.NamesActiveController() {
 		activeID = scenario.FirstControllerID + st.targetVoter(&activeTarget, all, p.From)
 	}
@@ -189,7 +192,8 @@ func (st *Stage) addServers(p *NetworkPartition, t *scenario.Target, side SideSe
 
 // blocksAnyLink reports whether a partition separates any two nodes that communicate.
 func (st *Stage) blocksAnyLink(p *NetworkPartition) bool {
-	brokers, voters := SideSet(0), UnionOfSides(p.VoterSides)
+	brokers := SideSet(0)
+	voters := UnionOfSides(p.VoterSides)
 	for _, b := range st.Cluster.BrokersOf(p.ClusterIndex) {
 		brokers |= p.BrokerSides[b]
 	}
@@ -206,7 +210,8 @@ func (st *Stage) isCutOffFromController(p *NetworkPartition, b kafka.BrokerID, v
 // brokers or from clients keeps sending heartbeats, and is not fenced. If all brokers are fenced, none
 // can take over, and all keep serving with their last metadata.
 func (st *Stage) findFencedBrokers(p *NetworkPartition, all []BrokerFault) (fenced []kafka.BrokerID, at sim.Time) {
-	history, cluster := st.SimulateQuorum(p.ClusterIndex, all), &st.Spec.Clusters[p.ClusterIndex]
+	history := st.SimulateQuorum(p.ClusterIndex, all)
+	cluster := &st.Spec.Clusters[p.ClusterIndex]
 	at = history.NextActiveTime(p.From.Add(cluster.Config.SessionTimeout))
 	if at >= p.To {
 		return nil, at
@@ -225,7 +230,8 @@ func (st *Stage) findFencedBrokers(p *NetworkPartition, all []BrokerFault) (fenc
 // leaves out the largest set of brokers that are on the same sides and still reach all clients and the
 // active controller.
 func (st *Stage) findAffectedBrokers(p *NetworkPartition) (affected []kafka.BrokerID, others SideSet) {
-	brokers, clients := st.Cluster.BrokersOf(p.ClusterIndex), p.AnyClientSides()
+	brokers := st.Cluster.BrokersOf(p.ClusterIndex)
+	clients := p.AnyClientSides()
 	isHealthy := func(s SideSet) bool {
 		return s != BothSides && !s.IsCutOffFrom(clients) &&
 			!slices.ContainsFunc(st.QuorumOf(p.ClusterIndex), func(q quorum.Period) bool {

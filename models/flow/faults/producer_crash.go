@@ -61,14 +61,16 @@ func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &st.Spec.Faults[i]
 	producer := CrashedProducerOf(st.Spec, f)
 	down := timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}
-	c, running := ProducerCrash{Span: down, StopsService: f.Kind == scenario.ServiceCrash}, 0
+	c := ProducerCrash{Span: down, StopsService: f.Kind == scenario.ServiceCrash}
+	running := 0
 	for n, restartAt := range restartTimes[producer] {
 		if restartAt > c.From {
 			continue
 		}
 		running++
 		if f.Target.Node == 0 || f.Target.Node == n+1 {
-			c.Instances, restartTimes[producer][n] = append(c.Instances, n), c.To
+			c.Instances = append(c.Instances, n)
+			restartTimes[producer][n] = c.To
 		}
 	}
 	if len(c.Instances) > 0 {
@@ -138,8 +140,10 @@ func (st *Stage) crashProducersInZone(fault int, restartTimes [][]sim.Time) {
 		if outage.To == outage.From { // The region was evacuated before it was lost.
 			continue
 		}
-		restartAt, crashes := restartTimes[producer], st.crashesByProducer[producer]
-		c, running := ProducerCrash{Span: outage, IsWithZone: true}, 0
+		restartAt := restartTimes[producer]
+		crashes := st.crashesByProducer[producer]
+		c := ProducerCrash{Span: outage, IsWithZone: true}
+		running := 0
 		for _, at := range restartAt {
 			if at <= outage.From {
 				running++

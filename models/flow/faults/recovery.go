@@ -23,7 +23,8 @@ func interruptRecovery(earlier []BrokerFault, b *BrokerFault) (interrupted bool)
 		if e := &earlier[i]; e.RestartAt() <= b.At && b.At < e.LogRecoveryEnd() && b.AffectsAnyBroker(e.Brokers) {
 			interrupted = true
 			if slices.Equal(e.Brokers, b.Brokers) {
-				e.logRecoveryTime, b.timeSinceLastAppend = b.At.Sub(e.RestartAt()), e.timeSinceLastAppend+b.At.Sub(e.At)
+				e.logRecoveryTime = b.At.Sub(e.RestartAt())
+				b.timeSinceLastAppend = e.timeSinceLastAppend + b.At.Sub(e.At)
 			}
 		}
 	}
@@ -41,7 +42,8 @@ func (st *Stage) appendFaultWithLogRecovery(all []BrokerFault, b BrokerFault) []
 	}
 	c, active := &st.Cluster, st.activeSegmentSizes(b.At.Add(-b.timeSinceLastAppend))
 	for _, x := range b.Brokers {
-		bytes, machine := 0.0, c.Broker(x).Hardware
+		bytes := 0.0
+		machine := c.Broker(x).Hardware
 		for _, p := range c.PartitionsOn(x) {
 			bytes += active[p]
 		}
@@ -68,7 +70,8 @@ func (st *Stage) activeSegmentSizes(at sim.Time) []float64 {
 	meanRates := st.BytesByPartition(st.PriorRecordRate)
 	for p, bytes := range written {
 		topic, _ := st.Cluster.TopicOf(int32(p))
-		config, rate := &st.Spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
+		config := &st.Spec.Topics[topic].Config
+		rate := bytes / max(at.Sub(0), time.Millisecond).Seconds()
 		switch size := float64(config.SegmentBytes); {
 		case st.ClusterLifetime > 0:
 			written[p] = st.Spec.Topics[topic].MeanActiveSegmentBytes(rate, st.ClusterLifetime)

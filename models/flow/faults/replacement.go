@@ -19,7 +19,8 @@ func (st *Stage) assumeReplacement(b BrokerFault) BrokerFault {
 	}
 	if c := &st.Spec.Clusters[st.Cluster.ClusterOf(b.Brokers[0])]; c.HasAutomaticBrokerReplacement() &&
 		classify.IsBrokerFault(b.Kind) && b.Downtime > c.Operator.ReplaceAfter {
-		b.plannedDowntime, b.Downtime = b.Downtime, c.Operator.ReplaceAfter
+		b.plannedDowntime = b.Downtime
+		b.Downtime = c.Operator.ReplaceAfter
 	}
 	return b
 }

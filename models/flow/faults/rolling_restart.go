@@ -19,10 +19,13 @@ func (st *Stage) appendRollingRestart(all []BrokerFault, f *scenario.Fault, brok
 	if st.Spec.IsOperatorRestart(f) {
 		return all
 	}
-	c, at, previous := &st.Cluster, sim.Time(f.At), kafka.NoBroker
+	c := &st.Cluster
+	at := sim.Time(f.At)
+	previous := kafka.NoBroker
 	for _, b := range brokers {
 		step := st.RestartStep(f, b, at)
-		step.previousBroker, previous = previous, b
+		step.previousBroker = previous
+		previous = b
 		all = st.appendFaultWithLogRecovery(all, step)
 		at = at.Add(step.Downtime + c.Broker(b).Hardware.CleanLoad.Median + f.Pause)
 	}
@@ -81,7 +84,8 @@ func ShutdownTime(c *topology.Topology, broker kafka.BrokerID) time.Duration {
 func (st *Stage) appendRestartsUntil(all []BrokerFault, until sim.Time) []BrokerFault {
 	for i, steps := range st.pendingRestarts {
 		for ; len(steps) > 0; steps = steps[1:] {
-			at, pause := steps[0].At, steps[0].ScenarioFault.Pause
+			at := steps[0].At
+			pause := steps[0].ScenarioFault.Pause
 			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
 				at = st.registrationTime(all, previous, nextRunningTime(&st.Cluster, all, previous, at.Add(-pause))).Add(pause)
 			}

@@ -25,8 +25,11 @@ func (st *Stage) ResolveTargets(diskFull []BrokerFault) (warnings []diag.Warning
 // order, together with the crashes in diskFull. It also resolves the controller faults and network
 // partitions, and stores them in st. It returns a warning for each fault that has no live target.
 func (st *Stage) resolveBrokerFaults(diskFull []BrokerFault, random *rng.Stream) (all []BrokerFault, warnings []diag.Warning) {
-	spec, c := st.Spec, &st.Cluster
-	all, st.controllerOutages, st.networkPartitions = slices.Clone(diskFull), nil, nil
+	spec := st.Spec
+	c := &st.Cluster
+	all = slices.Clone(diskFull)
+	st.controllerOutages = nil
+	st.networkPartitions = nil
 	st.pendingRestarts = nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
@@ -71,7 +74,8 @@ const targetIsDown = "its target is already down"
 // appendBrokerFault resolves the targets of a group of identical faults and appends them to all as
 // one fault. The second result is the reason why the fault was skipped, if it was.
 func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.Stream) ([]BrokerFault, string) {
-	spec, f := st.Spec, &st.Spec.Faults[group[0]]
+	spec := st.Spec
+	f := &st.Spec.Faults[group[0]]
 	at, controllerIDs := sim.Time(f.At), votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
 	var brokers []kafka.BrokerID
 	for _, k := range group {
@@ -118,7 +122,8 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 		if grouped[i] {
 			continue
 		}
-		f, group := &spec.Faults[i], []int{i}
+		f := &spec.Faults[i]
+		group := []int{i}
 		for _, k := range faults[n+1:] {
 			other := &spec.Faults[k]
 			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || classify.IsPartitionFault(f) ||

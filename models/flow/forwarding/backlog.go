@@ -55,7 +55,8 @@ func (b *Backlog) NoteBlocked(now sim.Time, partitions int) {
 
 // RecordStep samples the backlog at the end of a step, if a sample is due. Only then does it call unforwarded.
 func (b *Backlog) RecordStep(step timespan.Span, isLagging bool, unforwarded func() []float64) {
-	n, interval := len(b.Samples), SampleInterval
+	n := len(b.Samples)
+	interval := SampleInterval
 	if b.TracksCalls {
 		interval = callSampleInterval
 	}
@@ -78,7 +79,9 @@ func (b *Backlog) RecordStep(step timespan.Span, isLagging bool, unforwarded fun
 // the growth of its backlog. The rate is constant between two samples. The input ends at inputEnd.
 func (b *Backlog) OutputRate(k int, input func(from, to sim.Time) float64, inputEnd sim.Time) *workload.Curve {
 	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
-	at, forwarded, backlog := sim.Time(0), 0.0, 0.0
+	at := sim.Time(0)
+	forwarded := 0.0
+	backlog := 0.0
 	advanceTo := func(next sim.Time) {
 		if next <= at {
 			return
@@ -87,7 +90,8 @@ func (b *Backlog) OutputRate(k int, input func(from, to sim.Time) float64, input
 		c.Points = append(c.Points, scenario.RatePoint{
 			At: time.Duration(at), Rate: unit.Rate((out - forwarded) / next.Sub(at).Seconds()),
 		})
-		at, forwarded = next, out
+		at = next
+		forwarded = out
 	}
 	advanceWithoutLag := func(end sim.Time) {
 		for at < end {
@@ -99,7 +103,8 @@ func (b *Backlog) OutputRate(k int, input func(from, to sim.Time) float64, input
 		if !behind {
 			advanceWithoutLag(b.Samples[i].At)
 		}
-		backlog, behind = b.Samples[i].UnforwardedByStream[k], b.Samples[i].IsLagging
+		backlog = b.Samples[i].UnforwardedByStream[k]
+		behind = b.Samples[i].IsLagging
 		advanceTo(b.Samples[i].At)
 	}
 	if !behind {
@@ -126,7 +131,9 @@ func (b *Backlog) recordsAt(at sim.Time) float64 {
 	if next == 0 {
 		return 0
 	}
-	before, after, weight := &b.Samples[next-1], &b.Samples[next-1], 0.0
+	before := &b.Samples[next-1]
+	after := &b.Samples[next-1]
+	weight := 0.0
 	if next < len(b.Samples) {
 		after = &b.Samples[next]
 		weight = float64(at-before.At) / float64(after.At-before.At)

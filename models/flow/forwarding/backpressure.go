@@ -38,7 +38,8 @@ func FullBufferOutages(run *setup.Run, log *effects.Log, group int) (outages []e
 // forward. A MirrorMaker 2 task fails on such a record and keeps its partitions until it is restarted
 // (AbstractWorkerSourceTask.sendRecords, WorkerSourceTask.producerSendFailed).
 func OversizedRecordOutages(run *setup.Run, group int) (outages []effects.ReadOutage) {
-	g, first := &run.Spec.Groups[group], 0
+	g := &run.Spec.Groups[group]
+	first := 0
 	random := rng.New(run.Seed, "group/"+g.Name, "records that are too large")
 	for _, t := range g.Topics {
 		for i := range run.Streams {

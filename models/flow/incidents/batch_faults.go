@@ -20,7 +20,8 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 	faults = slices.Grow(faults, x.brokerCount()+1)
 	add := func(i, n int) {
 		for range n {
-			brokers, represented = brokers+1, append(represented, x.brokerFaults[i].Brokers[0])
+			brokers++
+			represented = append(represented, x.brokerFaults[i].Brokers[0])
 			latest[i] = append(latest[i], len(faults))
 			target := scenario.Target{Kind: scenario.TargetBroker, Node: brokers}
 			faults = append(faults, x.batchModelFault(i, x.brokerFaults[i].Kind, target, first, end))
@@ -46,7 +47,8 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 			before := &faults[latest[same][k]]
 			again := x.batchModelFault(i, x.brokerFaults[i].Kind, before.Target, first, end)
 			if !mergeFaults(before, &again) {
-				latest[same][k], faults = len(faults), append(faults, again)
+				latest[same][k] = len(faults)
+				faults = append(faults, again)
 			}
 		}
 	}
@@ -61,9 +63,14 @@ func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenar
 	}
 	b := &x.brokerFaults[i]
 	f := *b.ScenarioFault
-	f.IsSampled, f.Move = false, nil // Clear the fields that do not affect the fault's impact.
-	f.Kind, f.Target, f.Pause = kind, target, 0
-	f.At, f.Duration = b.At.Sub(x.brokerFaults[0].At), b.OutOfSyncTimeOfPartitions(first, end)
+	// Clear the fields that do not affect the fault's impact.
+	f.IsSampled = false
+	f.Move = nil
+	f.Kind = kind
+	f.Target = target
+	f.Pause = 0
+	f.At = b.At.Sub(x.brokerFaults[0].At)
+	f.Duration = b.OutOfSyncTimeOfPartitions(first, end)
 	// A controller is down only until its restart, as it does not wait for its broker's logs.
 	if target.Kind == scenario.TargetController {
 		f.Duration = b.Downtime

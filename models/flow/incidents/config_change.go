@@ -18,7 +18,9 @@ func (st *Stage) applyTopicHistory(request *impact.Incident, x *incident) {
 	if st.Cluster.Topics() == nil {
 		return
 	}
-	topic, start, end := request.TopicIndex, x.brokerFaults[0].At, sim.Time(0)
+	topic := request.TopicIndex
+	start := x.brokerFaults[0].At
+	end := sim.Time(0)
 	growth := float64(st.Spec.Topics[topic].Partitions) / float64(st.TopicAt(topic, start).Partitions)
 	request.RatePerPartition = request.RatePerPartition * unit.Rate(growth)
 	request.AffectedLeaderFraction = request.AffectedLeaderFraction * growth

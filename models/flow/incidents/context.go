@@ -47,7 +47,8 @@ func (st *Stage) partitionsPerLeader(x *incident, classes []partitionClass) map[
 	}
 	most := map[impact.PlacementClass]int{}
 	for i := range classes {
-		c, counts := &classes[i], map[kafka.BrokerID]int{}
+		c := &classes[i]
+		counts := map[kafka.BrokerID]int{}
 		for _, p := range c.partitions {
 			leader := st.Cluster.LeaderAt(p, x.brokerFaults[0].At)
 			counts[leader]++
@@ -74,7 +75,8 @@ func (st *Stage) sparesWritesTo(x *incident, topic int) bool {
 // none if a controller is active throughout and no broker is cut off.
 func (st *Stage) addContext(x *incident) {
 	start, clusterIndex := x.brokerFaults[0].At, st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
-	cluster, history := &st.Spec.Clusters[clusterIndex], st.Faults.QuorumOf(clusterIndex)
+	cluster := &st.Spec.Clusters[clusterIndex]
+	history := st.Faults.QuorumOf(clusterIndex)
 	_, runEnd := st.LoadAndRunEnd()
 	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
 	// An election takes one fetch timeout, and up to two election timeouts if the vote splits. Brokers
@@ -86,7 +88,8 @@ func (st *Stage) addContext(x *incident) {
 		b.FailedControllerIDs = nil
 		last := max(b.At, b.CanRejoinAt)
 		if b.Partition != nil {
-			c.partitions, last = append(c.partitions, b.Partition), max(last, b.Partition.To)
+			c.partitions = append(c.partitions, b.Partition)
+			last = max(last, b.Partition.To)
 		}
 		c.window.To = max(c.window.To, history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+faults.MinRejoinTime)))
 	}
@@ -106,14 +109,16 @@ func (st *Stage) addContext(x *incident) {
 		return !o.Overlaps(c.window) || o.Kind == scenario.BrokerStop && !losesQuorum
 	})
 	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
-	c.producerSides, c.memberSides = make([]faults.SideSet, len(c.partitions)), make([]faults.SideSet, len(c.partitions))
+	c.producerSides = make([]faults.SideSet, len(c.partitions))
+	c.memberSides = make([]faults.SideSet, len(c.partitions))
 	x.context = c
 }
 
 // withContextFaults returns the faults of an incident's brokers, plus its network partitions and
 // controller outages. represented holds the broker that each broker of the incident stands for.
 func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafka.BrokerID) []scenario.Fault {
-	c, start := x.context, x.brokerFaults[0].At
+	c := x.context
+	start := x.brokerFaults[0].At
 	if c == nil {
 		return faults
 	}
@@ -127,14 +132,17 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 		return nil
 	}
 	for _, o := range c.outages {
-		f, voter := c.faultDuring(o.Span, o.Kind, start), c.voterTarget(o.Voter)
+		f := c.faultDuring(o.Span, o.Kind, start)
+		voter := c.voterTarget(o.Voter)
 		switch o.Kind { //nolint:exhaustive // VoterFaultKind returns no other kinds
 		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
-			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
+			f.Kind = scenario.NetworkPartition
+			f.Between[0] = []scenario.Target{voter}
 			others := c.voterTargets(func(v int) bool { return c.voterTarget(v) != voter })
 			f.Between[1] = append(others, scenario.Target{Kind: scenario.TargetCluster})
 		case scenario.BrokerStop:
-			f.Kind, f.Target = scenario.ControllerCrash, voter
+			f.Kind = scenario.ControllerCrash
+			f.Target = voter
 		default:
 			f.Target = voter
 		}
@@ -203,7 +211,8 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 	if x.context == nil {
 		return
 	}
-	catchUp, remaining := time.Duration(0), x.context.runEnd.Sub(x.brokerFaults[0].At)
+	catchUp := time.Duration(0)
+	remaining := x.context.runEnd.Sub(x.brokerFaults[0].At)
 	for _, p := range x.context.partitions {
 		catchUp = max(catchUp, p.MeanCatchUpTime(partitions))
 	}
@@ -213,7 +222,9 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 		}
 	}
 	if o.FailoverTime > remaining {
-		o.FailoverTime, o.CleanElections, o.UncleanElections = 0, 0, 0
+		o.FailoverTime = 0
+		o.CleanElections = 0
+		o.UncleanElections = 0
 	}
 	if o.ISRShrinkDelay > remaining {
 		o.ISRShrinks = 0

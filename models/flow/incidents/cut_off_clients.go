@@ -101,7 +101,9 @@ func (st *Stage) resample(x *incident, t *topicSample) ([]impact.Outcome, error)
 // sides than the shared ones. The topic's longest stall does not change, because its partitions keep
 // acknowledging the records of other producers.
 func (st *Stage) cutOffStream(x *incident, t *topicSample, stream int, shared []faults.SideSet) error {
-	s, c, cutShare := &st.Streams[stream], x.context, 0.0
+	s := &st.Streams[stream]
+	c := x.context
+	cutShare := 0.0
 	for i, p := range c.partitions {
 		sides, share := p.SidesOfStream(s)
 		c.producerSides[i] = sides
@@ -124,9 +126,12 @@ func (st *Stage) cutOffStream(x *incident, t *topicSample, stream int, shared []
 // applyCutOffOutcomes records the write stalls and losses of the share of a record stream that is cut
 // off.
 func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
-	s, c, at := &st.Streams[stream], x.context, x.brokerFaults[0].At
+	s := &st.Streams[stream]
+	c := x.context
+	at := x.brokerFaults[0].At
 	for i := range outcomes {
-		o, fraction := &outcomes[i], 0.0
+		o := &outcomes[i]
+		fraction := 0.0
 		limitStallsToRun(o, c.runEnd.Sub(at))
 		cause := st.stallCauseOf(at, o, st.Cluster.Replicas(t.classes[i].partitions[0]))
 		for _, p := range t.classes[i].partitions {
@@ -163,7 +168,8 @@ func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cu
 // cutOffMembers records when the members of a group cannot fetch the partitions of a topic. The group
 // is the one with the given position among the topic's groups.
 func (st *Stage) cutOffMembers(x *incident, t *topicSample, group, position int) error {
-	c, spec := x.context, &st.Spec.Groups[group]
+	c := x.context
+	spec := &st.Spec.Groups[group]
 	sides := make([][]faults.SideSet, spec.MaxMembers())
 	for m := range sides {
 		for _, p := range c.partitions {
@@ -199,7 +205,8 @@ func (st *Stage) cutOffMembers(x *incident, t *topicSample, group, position int)
 func (st *Stage) fetchStallsByPartition(
 	at sim.Time, g *scenario.Group, t *topicSample, outcomes []impact.Outcome, position int,
 ) [][]timespan.Span {
-	first, count := 0, 0
+	first := 0
+	count := 0
 	for _, topic := range g.Topics {
 		if topic == t.request.TopicIndex {
 			first = count

@@ -45,7 +45,8 @@ func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []partitionClass, o
 			continue
 		}
 		random := rng.New(rng.DeriveSeed(st.Seed, uint64(at)), "group/"+g.Name, "coordinators")
-		inputs, groupCoordinator := st.GroupPartitionCount(group), stalls[random.IntN(len(stalls))]
+		inputs := st.GroupPartitionCount(group)
+		groupCoordinator := stalls[random.IntN(len(stalls))]
 		for p := range inputs {
 			stall(p, groupCoordinator)
 		}
@@ -82,7 +83,8 @@ func (st *Stage) stallOnOutputPartitions(
 	group int, stalls []partitionStall, stall func(partition int, during partitionStall),
 ) {
 	longest := slices.MaxFunc(stalls, func(a, b partitionStall) int { return cmp.Compare(a.To, b.To) })
-	first, hasKeys := 0, st.ForwardsKeys(group)
+	first := 0
+	hasKeys := st.ForwardsKeys(group)
 	for _, t := range st.Spec.Groups[group].Topics {
 		for n := range st.Spec.Topics[t].Partitions {
 			if hasKeys {

@@ -30,7 +30,8 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 		}
 		records := o.DuplicatedRecords
 		if leader := st.Cluster.LeaderAt(p, at); !slices.Contains(leaders, leader) {
-			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
+			leaders = append(leaders, leader)
+			records = max(records, o.Backlog.EarlyRecords)
 		}
 		appends := expiredAppends(records, isNeverRead)
 		st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, appends, way.Writes{})

@@ -23,7 +23,8 @@ func (st *Stage) failurePeriod(s *recordstream.Stream, at sim.Time, o *impact.Ou
 		return timespan.Span{}, way.None
 	}
 	_, last := st.LoadAndRunEnd()
-	from, length := failed.Sent.From, min(failed.Sent.To-failed.Sent.From, last.Sub(0))
+	from := failed.Sent.From
+	length := min(failed.Sent.To-failed.Sent.From, last.Sub(0))
 	for _, stall := range o.ProduceStalls() {
 		if stall.From < from && from < stall.To {
 			from = stall.From
@@ -55,7 +56,8 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 			if period.To <= period.From {
 				continue
 			}
-			spec, fraction := &st.Spec.Producers[s.ProducerIndex], s.RecordFractionOfPartition(number)
+			spec := &st.Spec.Producers[s.ProducerIndex]
+			fraction := s.RecordFractionOfPartition(number)
 			picksAgain := spec.Keys.Count == 0 && !spec.Config.Idempotence && clientrules.ProducerOf(spec.Client).RetriesEachSend
 			if picksAgain && how == way.RetriesExhausted && class.placement[0] != 0 {
 				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
@@ -66,7 +68,8 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 				RecordFraction: fraction, Kind: effects.FailsInClient, FailureWay: how, PartitionNumber: number, Cause: class.stallCause,
 			}
 			if spec.HasOutbox { // The records wait in the store instead.
-				stall.Kind, stall.To = effects.WaitsForCommit, max(stall.To, at.Add(o.ProduceStall.To))
+				stall.Kind = effects.WaitsForCommit
+				stall.To = max(stall.To, at.Add(o.ProduceStall.To))
 			}
 			st.Effects.AddWriteStall(stall)
 		}

@@ -38,7 +38,8 @@ func (st *Stage) drawFlushSchedule(partition int32, at sim.Time, o *impact.Outco
 		f.Delays = append(f.Delays, s.From-first+timespan.Scale(s.To-s.From, st.flushRandom.Float64()))
 	}
 	slices.Sort(f.Delays)
-	leader, stall := st.Cluster.LeaderAt(partition, at), timespan.Span{From: at.Add(o.ProduceStall.From), To: f.StallEnd}
+	leader := st.Cluster.LeaderAt(partition, at)
+	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: f.StallEnd}
 	f.ShiftForLeader(leader)
 	f.LongestWait = stall.To.Sub(stall.From) + f.Delays[len(f.Delays)-1]
 	healsInStall := func(p *faults.NetworkPartition) bool {
@@ -111,16 +112,19 @@ func (st *Stage) delayReconnects(
 // meanRequestGap returns how long a producer instance of the given streams needs on average until it sends a record
 // to a leader.
 func (st *Stage) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams []int) time.Duration {
-	requestRate, instances := 0.0, 0.0
+	requestRate := 0.0
+	instances := 0.0
 	for _, i := range streams {
 		s := &st.Streams[i]
-		p, share := &st.Spec.Producers[s.ProducerIndex], 0.0
+		p := &st.Spec.Producers[s.ProducerIndex]
+		share := 0.0
 		for n := range st.Spec.Topics[s.TopicIndex].Partitions {
 			if st.Cluster.LeaderAt(int32(st.Cluster.FirstPartition(s.TopicIndex)+n), at) == leader {
 				share += s.RecordFractionOfPartition(n)
 			}
 		}
-		requestRate, instances = requestRate+float64(share*s.RateAt(at)), instances+float64(max(1, p.Instances))
+		requestRate += float64(share * s.RateAt(at))
+		instances += float64(max(1, p.Instances))
 	}
 	return timespan.Scale(time.Second, min(instances/max(requestRate, backlog.Epsilon), time.Hour.Seconds()))
 }

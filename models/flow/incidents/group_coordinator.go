@@ -79,10 +79,12 @@ func (st *Stage) OffsetsReplicasOf(g *scenario.Group) []kafka.BrokerID {
 func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 	c := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g)].Config
 	replicas := st.OffsetsReplicasOf(g)
-	periods, restoredAt := []CoordinatorPeriod{{timespan.Span{From: 0, To: sim.Never}, replicas[0]}}, sim.Never
+	periods := []CoordinatorPeriod{{timespan.Span{From: 0, To: sim.Never}, replicas[0]}}
+	restoredAt := sim.Never
 	elect := func(at sim.Time, broker kafka.BrokerID) {
 		periods[len(periods)-1].To = at
-		periods, restoredAt = append(periods, CoordinatorPeriod{timespan.Span{From: at, To: sim.Never}, broker}), sim.Never
+		periods = append(periods, CoordinatorPeriod{timespan.Span{From: at, To: sim.Never}, broker})
+		restoredAt = sim.Never
 	}
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]

@@ -35,7 +35,8 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 	for i := range classes {
 		for _, p := range classes[i].partitions {
 			affected[p] = true
-			wait, b := outcomes[i].ProduceStall, st.Cluster.LeaderAt(p, at)-1
+			wait := outcomes[i].ProduceStall
+			b := st.Cluster.LeaderAt(p, at) - 1
 			// Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 			if outcomes[i].UnderMinISRTime > 0 {
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
@@ -51,7 +52,9 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 			_, number := st.Cluster.TopicOf(p)
 			leader.partitions = append(leader.partitions, number)
 			if wait.To > leader.stall.To {
-				leader.stall, leader.backlog, leader.cause = wait, outcomes[i].Backlog.WithoutDelays(), classes[i].stallCause
+				leader.stall = wait
+				leader.backlog = outcomes[i].Backlog.WithoutDelays()
+				leader.cause = classes[i].stallCause
 			}
 		}
 	}
@@ -70,7 +73,8 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*bl
 			p := int32(st.Cluster.FirstPartition(topic) + n)
 			leader := leaders[st.Cluster.LeaderAt(p, at)-1]
 			if leader != nil && leader.stall.To > leader.stall.From && !affected[p] {
-				wait, share := leader.stall, 0.0
+				wait := leader.stall
+				share := 0.0
 				for _, number := range leader.partitions {
 					share += s.RecordFractionOfPartition(number)
 				}

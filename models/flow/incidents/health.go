@@ -15,7 +15,8 @@ import (
 // until the load ends.
 func (st *Stage) limitUnhealthyTimesToLoad(at sim.Time, o *impact.Outcome) {
 	loadEnd, _ := st.LoadAndRunEnd()
-	afterFault, afterShrink := max(0, loadEnd.Sub(at)), max(0, loadEnd.Sub(at)-o.ISRShrinkDelay)
+	afterFault := max(0, loadEnd.Sub(at))
+	afterShrink := max(0, loadEnd.Sub(at)-o.ISRShrinkDelay)
 	o.LeaderlessTime = min(o.LeaderlessTime, afterFault)
 	o.UnavailableTime = min(o.UnavailableTime, afterFault)
 	o.UnderReplicatedTime = min(o.UnderReplicatedTime, afterShrink)
@@ -25,7 +26,8 @@ func (st *Stage) limitUnhealthyTimesToLoad(at sim.Time, o *impact.Outcome) {
 // countUnhealthyPartitions counts the elections, ISR changes and unhealthy times of a class. It leaves out
 // under-replication, which ends at a different time in each partition.
 func (st *Stage) countUnhealthyPartitions(at sim.Time, class *partitionClass, o *impact.Outcome) {
-	count, shrinkAt := len(class.partitions), at.Add(o.ISRShrinkDelay)
+	count := len(class.partitions)
+	shrinkAt := at.Add(o.ISRShrinkDelay)
 	n := float64(count)
 	uncounted := func(counted *countedUntilByPartition, from sim.Time, length time.Duration) time.Duration {
 		return timespan.Scale(length, n) - counted.addAndReturnOverlap(class.partitions, from, length)

@@ -194,7 +194,8 @@ func (x *incident) splitIntoInterchangeableBrokers() {
 	var split []faults.BrokerFault
 	for i := range x.brokerFaults {
 		for rest := slices.Clone(x.brokerFaults[i].Brokers); len(rest) > 0; {
-			part, key := x.brokerFaults[i], keys[rest[0]]
+			part := x.brokerFaults[i]
+			key := keys[rest[0]]
 			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
 			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
 			x.brokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.

@@ -19,7 +19,8 @@ import (
 func (st *Stage) electInterimLeaders(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
-		states, restoredAt := st.Faults.BrokerStatesAt(b.At), make([]sim.Time, st.Cluster.BrokerCount()+1)
+		states := st.Faults.BrokerStatesAt(b.At)
+		restoredAt := make([]sim.Time, st.Cluster.BrokerCount()+1)
 		for k := range classes {
 			if classes[k].placement[0] == 0 || outcomes[k].CleanElections == 0 {
 				continue
@@ -39,7 +40,8 @@ func (st *Stage) electLeader(p int32, b *faults.BrokerFault, states []faults.Bro
 	if next < 0 || !slices.Contains(b.Brokers, st.Cluster.LeaderAt(p, b.At)) {
 		return
 	}
-	first, until := replicas[0], b.At
+	first := replicas[0]
+	until := b.At
 	if next > 0 {
 		if restoredAt[first] == 0 {
 			restoredAt[first] = min(st.PreferredElectionTime(first, b.At), st.CatchUp.OperatorElectionTime(first, b.At))
@@ -61,7 +63,8 @@ func (st *Stage) PreferredElectionTime(broker kafka.BrokerID, at sim.Time) sim.T
 		return sim.Never
 	}
 	random := rng.New(st.Seed, fmt.Sprint("cluster/", clusterIndex+1), "looks at leaders")
-	phase, interval := sim.Time(random.UniformDuration(0, config.LeaderImbalanceInterval)), sim.Time(config.LeaderImbalanceInterval)
+	phase := sim.Time(random.UniformDuration(0, config.LeaderImbalanceInterval))
+	interval := sim.Time(config.LeaderImbalanceInterval)
 	for at != sim.Never {
 		at += interval - (at+interval-phase)%interval
 		i := slices.IndexFunc(st.Faults.BrokerFaults(), func(b faults.BrokerFault) bool {

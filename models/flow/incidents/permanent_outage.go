@@ -27,7 +27,8 @@ func (st *Stage) blockReadsUntilRunEnds(x *incident, class *partitionClass, writ
 		return
 	}
 	_, last := st.LoadAndRunEnd()
-	at, end := x.brokerFaults[0].At, last+1
+	at := x.brokerFaults[0].At
+	end := last + 1
 	writesStopAt := end
 	if at.Add(writeStall.To) >= end {
 		writesStopAt = at.Add(writeStall.From)

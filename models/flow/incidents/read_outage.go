@@ -59,7 +59,8 @@ func (st *Stage) addPartitionReleases(r groupReading, at sim.Time, o *impact.Out
 
 // addReadOutagesOfGroup records the read outages of a partition for one group.
 func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Outcome, draw int) {
-	g, p := r.group, r.partition
+	g := r.group
+	p := r.partition
 	topic, number := st.Cluster.TopicOf(p)
 	changesLeader := o.CleanElections+o.UncleanElections > 0
 	isGradual := st.releasesGradually(topic, at, o)
@@ -77,13 +78,16 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		if !ok || !st.StartAtFirstRecord(&x, topic, number, slack) {
 			continue
 		}
-		x.Partition, x.FirstMemberResumeIndex, x.IsForwarded = r.index, draw, st.hasOnlyForwardedRecords(topic, x.From)
+		x.Partition = r.index
+		x.FirstMemberResumeIndex = draw
+		x.IsForwarded = st.hasOnlyForwardedRecords(topic, x.From)
 		writes := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
 		st.dropFailedRecords(&x, topic, number, writes, st.failureCutoff(topic, at, o))
 		if stall == o.ProduceStall && x.ProducerExpiryCutoff > x.From && x.From < at.Add(stall.From+setup.MetadataRefreshDelay) {
 			x.AppendedRecords = st.drawObservedRecords(&st.Spec.Groups[g], &x, o.Backlog.EarlyRecords)
 		}
-		x.ChangesLeader, changesLeader = changesLeader, false
+		x.ChangesLeader = changesLeader
+		changesLeader = false
 		if stall.To >= o.UnderMinISRTime { // Otherwise the records wait in the log until the high watermark advances.
 			x.FlushSecondsPerRecord = st.flushSecondsPerRecord(o, st.StreamIndexesByTopic[topic])
 		}
@@ -103,7 +107,8 @@ func (st *Stage) dropFailedRecords(x *effects.ReadOutage, topic, number int, wri
 	}
 	if failureCutoff > x.From { // Records that fail at once are in no write stall.
 		cutoff := min(failureCutoff, effects.MedianResumeTime(x.MemberResumeTimes).At)
-		x.ProducerExpiryCutoff, x.RecordsVisibleAt = max(x.ProducerExpiryCutoff, cutoff), max(x.RecordsVisibleAt, cutoff)
+		x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, cutoff)
+		x.RecordsVisibleAt = max(x.RecordsVisibleAt, cutoff)
 	}
 	if x.ProducerExpiryCutoff > x.From {
 		x.AppendedRecords = 0
@@ -160,7 +165,8 @@ func (st *Stage) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written t
 		return x, ok
 	}
 	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
-	silent.RecordsUnreadAtStart, silent.ProducerExpiryCutoff = float64(n), min(x.From, at.Add(written))
+	silent.RecordsUnreadAtStart = float64(n)
+	silent.ProducerExpiryCutoff = min(x.From, at.Add(written))
 	return silent, ok
 }
 
@@ -174,7 +180,8 @@ const maxGapWithinReadOutage = time.Second
 func readOutageFromStalls(
 	at sim.Time, consumers, lags []impact.TimeInterval, written time.Duration,
 ) (x effects.ReadOutage, ok bool) {
-	x.From, x.RecordsVisibleAt = sim.Never, sim.Never
+	x.From = sim.Never
+	x.RecordsVisibleAt = sim.Never
 	var longest impact.TimeInterval
 	for _, stall := range consumers {
 		if stall.To-stall.From > longest.To-longest.From {
@@ -189,7 +196,8 @@ func readOutageFromStalls(
 		if max(stall.From-longest.To, longest.From-stall.To) > maxGapWithinReadOutage {
 			start = at.Add(longest.From - stall.From)
 		}
-		x.From, x.RecordsVisibleAt = min(x.From, start.Add(stall.From)), min(x.RecordsVisibleAt, start.Add(stall.To))
+		x.From = min(x.From, start.Add(stall.From))
+		x.RecordsVisibleAt = min(x.RecordsVisibleAt, start.Add(stall.To))
 		resume := effects.ConsumerResumeTime{At: start.Add(stall.To)}
 		if i < len(lags) && lags[i].To > 0 {
 			resume.LagVisibleAt = start.Add(lags[i].From)

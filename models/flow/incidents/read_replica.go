@@ -62,9 +62,11 @@ func (st *Stage) addSampledReplicaStalls(
 ) {
 	for g, index := range st.GroupsConsuming(st.Cluster.TopicOf(p)) {
 		if delays := outcomes[0].DelaysByReplica; position < len(delays) {
-			stall.Partition, stall.MemberClassCount = index, len(delays[position])
+			stall.Partition = index
+			stall.MemberClassCount = len(delays[position])
 			for k, delay := range delays[position] {
-				stall.Span, stall.MemberClass = timespan.Span{From: at.Add(delay.From), To: at.Add(delay.To)}, k
+				stall.Span = timespan.Span{From: at.Add(delay.From), To: at.Add(delay.To)}
+				stall.MemberClass = k
 				st.Effects.AddReplicaStall(g, stall)
 			}
 		}

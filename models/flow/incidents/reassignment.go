@@ -47,7 +47,8 @@ func (st *Stage) changeLeaders(at sim.Time, class *partitionClass) error {
 		Brokers: st.Cluster.Replicas(class.partitions[0])[:1], ScenarioFault: &scenario.Fault{Topic: -1},
 	}}}
 	st.markSafeStreams(&x, class)
-	o, draw := impact.Outcome{CleanElections: 1}, st.pickIncidentSampleIndex(&x, class.partitions[0])
+	o := impact.Outcome{CleanElections: 1}
+	draw := st.pickIncidentSampleIndex(&x, class.partitions[0])
 	if t.ReplicationFactor > t.EffectiveMinISR() {
 		request := impact.Incident{
 			TopicIndex: class.topicIndex, RatePerPartition: st.MeanPartitionRate(class.topicIndex, at),
@@ -59,10 +60,15 @@ func (st *Stage) changeLeaders(at sim.Time, class *partitionClass) error {
 			return err
 		}
 		stop := &outcomes[0]
-		o.ProduceStall, o.StallPhases, o.ConsumerGroupOutcomes = stop.ProduceStall, stop.StallPhases, stop.ConsumerGroupOutcomes
-		o.LostAckedRecords, o.TruncatedRecords = stop.LostAckedRecords, stop.TruncatedRecords
-		o.PhantomRecords, o.DuplicatedRecords = stop.PhantomRecords, stop.DuplicatedRecords
-		o.LostAcksZeroRecords, o.Ways = stop.LostAcksZeroRecords, stop.Ways
+		o.ProduceStall = stop.ProduceStall
+		o.StallPhases = stop.StallPhases
+		o.ConsumerGroupOutcomes = stop.ConsumerGroupOutcomes
+		o.LostAckedRecords = stop.LostAckedRecords
+		o.TruncatedRecords = stop.TruncatedRecords
+		o.PhantomRecords = stop.PhantomRecords
+		o.DuplicatedRecords = stop.DuplicatedRecords
+		o.LostAcksZeroRecords = stop.LostAcksZeroRecords
+		o.Ways = stop.Ways
 	}
 	st.applyIncidentOutcome(at, class, &o, 0, draw)
 	return nil

@@ -42,7 +42,8 @@ func (st *Stage) WorstIncidents() (worst []SampledIncident) {
 	seen := map[time.Duration]bool{}
 	for i := range ranked {
 		if x := &ranked[i]; !seen[x.Incident.ClientAge] {
-			seen[x.Incident.ClientAge], worst = true, append(worst, x.SampledIncident)
+			seen[x.Incident.ClientAge] = true
+			worst = append(worst, x.SampledIncident)
 		}
 	}
 	return worst
@@ -89,7 +90,8 @@ func (st *Stage) pickIncidentSampleIndex(x *incident, partition int32) int {
 	first := &x.brokerFaults[0]
 	n := st.ChooseSample(fmt.Sprint("incident", first.Kind, first.Brokers, partition), first.At, &st.random)
 	if st.forcedSample > 0 {
-		n, st.forcedSample = (st.forcedSample-1)%st.Sampler.SampleCount(), 0
+		n = (st.forcedSample - 1) % st.Sampler.SampleCount()
+		st.forcedSample = 0
 	}
 	return n
 }

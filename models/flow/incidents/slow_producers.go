@@ -26,7 +26,8 @@ import (
 // It returns 0 if that is typically less than a second. Choices are taken to be a Poisson process.
 func (st *Stage) drawTimeToFirstRecord(s *recordstream.Stream, partition int, at sim.Time) time.Duration {
 	perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, at)
-	instances, share := float64(st.Spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
+	instances := float64(st.Spec.Producers[s.ProducerIndex].Instances)
+	share := s.RecordFractionOfPartition(partition)
 	mean := perChoice / (instances * share)
 	if !(mean > 1) || share == 0 {
 		return 0
@@ -74,7 +75,8 @@ func (st *Stage) drawLongestWait(
 	if first == 0 {
 		return stall
 	}
-	start, resume := stall.From.Add(first), stall.To.Add(min(first, r.slack, s.Config.MetadataMaxAge))
+	start := stall.From.Add(first)
+	resume := stall.To.Add(min(first, r.slack, s.Config.MetadataMaxAge))
 	// A machine that returns does not answer the requests that it has missed, so they still have to time out.
 	if limit := s.Config.RequestTimeout + s.Config.RequestOverhead; start < r.lostUntil && first < s.Config.MetadataMaxAge &&
 		stall.To.Sub(stall.From) > limit-setup.MetadataRefreshDelay {
@@ -83,7 +85,8 @@ func (st *Stage) drawLongestWait(
 	if start >= resume {
 		return timespan.Span{}
 	}
-	p, timeout := &st.Spec.Producers[s.ProducerIndex], s.Config.DeliveryTimeout
+	p := &st.Spec.Producers[s.ProducerIndex]
+	timeout := s.Config.DeliveryTimeout
 	perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, stall.From)
 	// A batch that cannot be sent and never fills takes all records of its instance until it expires.
 	var batchExpiries []sim.Time
@@ -97,12 +100,16 @@ func (st *Stage) drawLongestWait(
 	gap := perChoice / (float64(p.Instances) * s.RecordFractionOfPartition(partition))
 	mean := timespan.Scale(time.Second, min(gap, maxTimeToFirstRecord.Seconds()))
 	random := st.newStallRandom(s, partition, stall.From, "later records")
-	end, expiry := sim.Never, sim.Never
+	end := sim.Never
+	expiry := sim.Never
 	for at := start; at < end; at = at.Add(random.ExpDuration(mean)) {
 		if at > expiry {
-			longest, start, end = timespan.Longer(longest, timespan.Span{From: start, To: expiry}), at, sim.Never
+			longest = timespan.Longer(longest, timespan.Span{From: start, To: expiry})
+			start = at
+			end = sim.Never
 		}
-		instance, recovered := random.IntN(p.Instances), resume
+		instance := random.IntN(p.Instances)
+		recovered := resume
 		if len(r.flushStarts) > 0 {
 			recovered = resume.Add(max(0, r.flushStarts[instance%len(r.flushStarts)].From))
 		}
@@ -110,7 +117,8 @@ func (st *Stage) drawLongestWait(
 		switch {
 		case batchExpiries != nil:
 			if at >= batchExpiries[instance] {
-				batchExpiries[instance], expiry = at.Add(timeout), at.Add(timeout)
+				batchExpiries[instance] = at.Add(timeout)
+				expiry = at.Add(timeout)
 			}
 		case timeout/choicesWithoutGaps > mean:
 			at = max(at, resume.Add(-choicesWithoutGaps*mean))
@@ -167,7 +175,9 @@ const maxRecordsOfQuietTopic = 100
 // StartAtFirstRecord lets a read outage of a quiet topic begin when the partition receives its first
 // record. It reports whether that happens before the outage ends. The end moves along by up to slack (timeoutSlack).
 func (st *Stage) StartAtFirstRecord(x *effects.ReadOutage, topic, partition int, slack time.Duration) bool {
-	end, first, records := x.RecordsVisibleAt, sim.Never, 0.0
+	end := x.RecordsVisibleAt
+	first := sim.Never
+	records := 0.0
 	for _, resume := range x.MemberResumeTimes {
 		end = max(end, resume.At)
 	}
@@ -195,7 +205,8 @@ func (st *Stage) StartAtFirstRecord(x *effects.ReadOutage, topic, partition int,
 	if first > x.From { // The even flow of records begins after the first one.
 		x.AppendedRecords = 1
 	}
-	x.From, x.RecordsVisibleAt = first, x.RecordsVisibleAt.Add(delay)
+	x.From = first
+	x.RecordsVisibleAt = x.RecordsVisibleAt.Add(delay)
 	return first < end.Add(delay)
 }
 

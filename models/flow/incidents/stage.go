@@ -51,7 +51,8 @@ type Stage struct {
 func (st *Stage) Start() {
 	st.random, st.flushRandom = rng.New(st.Seed, "incidents", "draws"), rng.New(st.Seed, "incidents", "flushes")
 	st.longestStallsWithoutQuorum = map[int]time.Duration{}
-	st.exactlyOnceGroups, st.causesByEvent = nil, map[wait.Event]*breakdown.Cause{}
+	st.exactlyOnceGroups = nil
+	st.causesByEvent = map[wait.Event]*breakdown.Cause{}
 	for i := range st.Spec.Groups {
 		if st.Spec.Groups[i].Delivery == scenario.ExactlyOnce {
 			st.exactlyOnceGroups = append(st.exactlyOnceGroups, i)

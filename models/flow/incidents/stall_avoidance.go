@@ -53,7 +53,8 @@ func (st *Stage) avoidStalledPartitions(first, sharedCount int) {
 		if p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || st.IsHeldDuringCommits(s) {
 			continue
 		}
-		stalled, avoidances := map[int][]recordstream.RateMultiple{}, map[timespan.Span]stallAvoidance{}
+		stalled := map[int][]recordstream.RateMultiple{}
+		avoidances := map[timespan.Span]stallAvoidance{}
 		for i, x := range stalls {
 			joining := timespan.Span{From: x.From, To: x.StallsNewRecordsUntil}
 			if x.StreamIndex != stream || joining.To.Sub(joining.From) < minAvoidedStall {
@@ -78,21 +79,27 @@ func (st *Stage) avoidStalledPartitions(first, sharedCount int) {
 // splitAvoidedStall applies an avoidance to the write stall with the given index, and returns the
 // partition's share of records during the stall.
 func (st *Stage) splitAvoidedStall(index int, a *stallAvoidance) []recordstream.RateMultiple {
-	x, last := st.Effects.WriteStalls()[index], a.phases[len(a.phases)-1]
+	x := st.Effects.WriteStalls()[index]
+	last := a.phases[len(a.phases)-1]
 	multiples := slices.Clone(a.phases)
 	for _, phase := range a.phases[:len(a.phases)-1] {
 		early := x
-		early.From, early.StallsNewRecordsUntil, early.RecordFraction = phase.From, phase.To, x.RecordFraction*phase.Multiple
+		early.From = phase.From
+		early.StallsNewRecordsUntil = phase.To
+		early.RecordFraction = x.RecordFraction * phase.Multiple
 		st.Effects.AddWriteStall(early)
 	}
 	late := x
-	late.From, late.RecordFraction = last.From, x.RecordFraction*last.Multiple
+	late.From = last.From
+	late.RecordFraction = x.RecordFraction * last.Multiple
 	st.Effects.ReplaceWriteStall(index, late)
 	if last.To < x.To { // The producer has learned that the partition has no leader.
 		multiples = append(multiples, recordstream.RateMultiple{
 			Span: timespan.Span{From: last.To, To: x.To}, Multiple: a.leaderlessMultiple,
 		})
-		x.From, x.StallsNewRecordsUntil, x.RecordFraction = last.To, x.To, x.RecordFraction*a.leaderlessMultiple
+		x.From = last.To
+		x.StallsNewRecordsUntil = x.To
+		x.RecordFraction = x.RecordFraction * a.leaderlessMultiple
 		if x.RecordFraction > 0 {
 			st.Effects.AddWriteStall(x)
 		}
@@ -103,8 +110,10 @@ func (st *Stage) splitAvoidedStall(index int, a *stallAvoidance) []recordstream.
 // avoidanceOf returns how a producer without keys avoids the partition of stall x, which is one of the
 // given stalls.
 func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall) stallAvoidance {
-	s, until := &st.Streams[x.StreamIndex], x.StallsNewRecordsUntil
-	p, seconds := &st.Spec.Producers[s.ProducerIndex], until.Sub(x.From).Seconds()
+	s := &st.Streams[x.StreamIndex]
+	until := x.StallsNewRecordsUntil
+	p := &st.Spec.Producers[s.ProducerIndex]
+	seconds := until.Sub(x.From).Seconds()
 	a := stallAvoidance{phases: []recordstream.RateMultiple{{Span: timespan.Span{From: x.From, To: until}, Multiple: 1}}}
 	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other effects.StreamStall) bool {
 		return other.StreamIndex != x.StreamIndex
@@ -150,7 +159,8 @@ type queueGrowth struct {
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
 func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []recordstream.RateMultiple) {
-	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), min(q.unblockedAt, q.To), q.To}
+	from := q.From
+	ends := []sim.Time{min(expiredUntil, q.To), min(q.unblockedAt, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
 	if peakAt := min(q.To, firstExpiry); q.sentBy(peakAt) > capacity {
 		ends = append(ends, rounding.FirstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
@@ -226,7 +236,8 @@ const javaBatchesPerStalledChoice = 2
 func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSecond, stalledFraction float64) *stalledQueues {
 	const maxStalledCount = 32 // Larger topics are scaled down, because the result hardly depends on their size.
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
-	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
+	total := stalled / stalledFraction
+	records := max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
 	q := &stalledQueues{
 		weighsBatches: clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBatch,
 		stalledCount:  int(stalled), healthyCount: total - stalled,
@@ -262,7 +273,8 @@ func simulatedQueueCount(streams int) int {
 // so a long stall is extrapolated.
 func (q *stalledQueues) simulate(seconds float64, queues int, random rng.Stream) func(seconds float64) float64 {
 	const simulatedTimeouts, enoughChoices = 3, 10_000
-	horizon, instances := min(seconds, simulatedTimeouts*q.timeoutSeconds), 0
+	horizon := min(seconds, simulatedTimeouts*q.timeoutSeconds)
+	instances := 0
 	var times []float64
 	for ; instances < max(1, queues/q.stalledCount) && len(times) < enoughChoices; instances++ {
 		times = append(times, q.choiceTimes(horizon, &random)...)
@@ -294,7 +306,8 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 		if len(phases) > 0 {
 			phase = phases[0]
 		}
-		longest, total := slices.Max(choices), 0.0
+		longest := slices.Max(choices)
+		total := 0.0
 		for _, n := range choices {
 			total += q.weight(n, longest)
 		}
@@ -304,7 +317,8 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 		next := at + random.Exp()*others/q.recordsPerSecond
 		if expired < len(times) && times[expired]+q.timeoutSeconds < min(next, phase.untilSeconds) {
 			choices[chosen[expired]]--
-			at, expired = max(at, times[expired]+q.timeoutSeconds), expired+1
+			at = max(at, times[expired]+q.timeoutSeconds)
+			expired++
 			continue
 		}
 		if next > phase.untilSeconds {
@@ -322,7 +336,9 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 			}
 		}
 		choices[partition]++
-		times, chosen, at = append(times, next), append(chosen, partition), next+q.stalledRecords/q.recordsPerSecond
+		times = append(times, next)
+		chosen = append(chosen, partition)
+		at = next + q.stalledRecords/q.recordsPerSecond
 	}
 }
 

@@ -41,7 +41,8 @@ func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bo
 	classes = slices.DeleteFunc(classes, func(c partitionClass) bool { return !isSelected(c.topicIndex) })
 	placements := placementsByReplicationFactor(classes)
 	for len(classes) > 0 {
-		topic, n := classes[0].topicIndex, 1
+		topic := classes[0].topicIndex
+		n := 1
 		for n < len(classes) && classes[n].topicIndex == topic {
 			n++
 		}
@@ -59,7 +60,8 @@ func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bo
 		request.PlacementsOfAllTopics = placements[len(classes[0].placement)]
 		request.PartitionsPerLeader = st.partitionsPerLeader(x, classes[:n])
 		st.applyTopicHistory(&request, x)
-		request.StartsWithFirstController, request.ClientAge = x.context != nil, at.Sub(0)
+		request.StartsWithFirstController = x.context != nil
+		request.ClientAge = at.Sub(0)
 		sample := topicSample{
 			request: request, replicaCounts: replicaCounts, classes: classes[:n], draw: draw,
 			firstWriteStall: len(st.Effects.WriteStalls()),
@@ -97,7 +99,10 @@ type pendingRelease struct {
 
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
 func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencings bool) error {
-	at, request, classes, draw := x.brokerFaults[0].At, t.request, t.classes, t.draw
+	at := x.brokerFaults[0].At
+	request := t.request
+	classes := t.classes
+	draw := t.draw
 	first := int32(st.Cluster.FirstPartition(request.TopicIndex))
 	end := first + int32(st.Spec.Topics[request.TopicIndex].Partitions)
 	if st.firstIncident == nil {
@@ -149,10 +154,12 @@ func (st *Stage) resampleOfflinePartitions(
 	var offline []int
 	var partitions []int32
 	offlineIncident := *topic
-	offlineIncident.PlacementClasses, offlineIncident.PlacementsOfAllTopics = nil, nil
+	offlineIncident.PlacementClasses = nil
+	offlineIncident.PlacementsOfAllTopics = nil
 	for i := range classes {
 		if c := &classes[i]; c.timesInSyncBeforeSlowest != nil && !c.placement.HasUnaffectedReplica() {
-			offline, partitions = append(offline, i), append(partitions, c.partitions...)
+			offline = append(offline, i)
+			partitions = append(partitions, c.partitions...)
 			offlineIncident.PlacementClasses = append(offlineIncident.PlacementClasses, c.placement)
 		}
 	}
@@ -178,7 +185,8 @@ func (st *Stage) resampleOfflinePartitions(
 // timeUntilOthersWritable returns how long after an incident's start a topic accepts writes in any
 // partition outside classes[one]. It returns 0 if the topic has an unaffected partition.
 func (st *Stage) timeUntilOthersWritable(classes []partitionClass, outcomes []impact.Outcome, one int) time.Duration {
-	affected, soonest := 0, scenario.Forever
+	affected := 0
+	soonest := scenario.Forever
 	for i := range classes {
 		affected += len(classes[i].partitions)
 		if i != one {

@@ -48,7 +48,8 @@ func (st *Stage) IsHeldDuringCommits(s *recordstream.Stream) bool {
 // recordMarkerOutages stores when an incident keeps the partitions of a topic from committing markers.
 // A partition that is only cut off from its producers still commits them.
 func (st *Stage) recordMarkerOutages(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
-	at, topic := x.brokerFaults[0].At, classes[0].topicIndex
+	at := x.brokerFaults[0].At
+	topic := classes[0].topicIndex
 	if !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool { return st.IsHeldDuringCommits(&st.Streams[i]) }) {
 		return
 	}
@@ -80,7 +81,8 @@ func (st *Stage) sampleCoordinatorOutages(x *incident, draw int) error {
 			continue
 		}
 		config := &st.Spec.Clusters[clusterIndex].Config
-		partitions, replicationFactor := config.TransactionsPartitions, config.TransactionsReplicated
+		partitions := config.TransactionsPartitions
+		replicationFactor := config.TransactionsReplicated
 		placed := st.PlaceInternalTopic("__transaction_state", clusterIndex, partitions, replicationFactor)
 		state := st.Cluster.WithPlacement(placed)
 		classes, replicaCounts := x.classifyPartitions(&state)

@@ -34,7 +34,8 @@ func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
 		for _, l := range g.DiskReads() {
 			warm := sim.Time(st.Spec.Warmup)
 			if g.Spec.Cluster == cluster {
-				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.From), max(warm, l.To))
+				reads = append(reads, l)
+				boundaries = append(boundaries, max(warm, l.From), max(warm, l.To))
 				readers = append(readers, g.Spec.Name)
 			}
 		}
@@ -72,8 +73,10 @@ func (st *Stage) addBacklogStalls() {
 
 func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
 	for i := range st.produceLatencies {
-		outcome, p := st.Producers.Outcome(i), &st.Spec.Producers[i]
-		topic, brokers := &st.Spec.Topics[p.Topic], 1
+		outcome := st.Producers.Outcome(i)
+		p := &st.Spec.Producers[i]
+		topic := &st.Spec.Topics[p.Topic]
+		brokers := 1
 		if topic.Cluster != cluster || p.Config.Acks == scenario.AcksNone {
 			continue
 		}
@@ -112,7 +115,8 @@ func (st *Stage) stallConsumers(cluster int, stalls []backlogStall) {
 				}
 				return records
 			}
-			waits, replicas := g.Waits.DeliveryLatencyByTopic[k], st.Spec.Topics[t].ReplicationFactor
+			waits := g.Waits.DeliveryLatencyByTopic[k]
+			replicas := st.Spec.Topics[t].ReplicationFactor
 			latencies[k] = st.withStalls(&g.DeliveryLatencyByTopic[k], waits, stalls, replicas, recordsBetween)
 		}
 		g.DeliveryLatencyByTopic = latencies

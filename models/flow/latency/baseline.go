@@ -18,7 +18,8 @@ import (
 // covers those that met neither catch-up traffic nor a degraded cluster.
 func (st *Stage) addSampledProduceLatency(producer int) error {
 	p := st.Producers.Outcome(producer)
-	topic, partitions := p.Spec.Topic, float64(st.Spec.Topics[p.Spec.Topic].Partitions)
+	topic := p.Spec.Topic
+	partitions := float64(st.Spec.Topics[p.Spec.Topic].Partitions)
 	loads, total := st.produceLoads(p)
 	slowed, err := st.addContendedProduceLatency(producer)
 	if err != nil {
@@ -26,7 +27,8 @@ func (st *Stage) addSampledProduceLatency(producer int) error {
 	}
 	slowed += st.addDegradedProduceLatency(producer)
 	_, delayed := p.Delays()
-	run, usersOf := st.MeasuredPartOf(timespan.Span{To: sim.Never}), st.baselineUsersIn(st.Spec.Topics[topic].Cluster)
+	run := st.MeasuredPartOf(timespan.Span{To: sim.Never})
+	usersOf := st.baselineUsersIn(st.Spec.Topics[topic].Cluster)
 	topics := st.Spec.TopicsReachedFrom(st.topicsWithRecordsOf(producer)...)
 	for i, bucket := range loads.Buckets {
 		if bucket.RecordCount == 0 {
@@ -36,7 +38,8 @@ func (st *Stage) addSampledProduceLatency(producer int) error {
 		if err != nil {
 			return err
 		}
-		k, records := st.ProducerIndexInTopic(producer), bucket.RecordCount*max(0, 1-(delayed+slowed)/total)
+		k := st.ProducerIndexInTopic(producer)
+		records := bucket.RecordCount * max(0, 1-(delayed+slowed)/total)
 		st.produceLatencies[producer].MergeScaled(sample.ProduceLatencyByProducer[k], 1, records)
 		st.produceWaits[producer].AddSampled(sample.LatencyWaitsByProducer[k], records, run, usersOf)
 		sample.StallWait.Origin.Users = usersOf(sample.StallWait.Origin.Users)
@@ -61,7 +64,8 @@ func (st *Stage) topicsWithRecordsOf(producer int) []int {
 
 // produceLoads divides a producer's records after the warm-up by the rate of its topic, and returns their total.
 func (st *Stage) produceLoads(p producers.Outcome) (loads baseline.LoadHistogram, total float64) {
-	topic, end := p.Spec.Topic, p.OffersUntil()
+	topic := p.Spec.Topic
+	end := p.OffersUntil()
 	highest := st.Producers.PeakPartitionRate(topic)
 	for at := sim.Time(st.Spec.Warmup); at < end; at = at.Add(setup.BaselineSampleInterval) {
 		next := min(at.Add(setup.BaselineSampleInterval), end)
@@ -143,7 +147,8 @@ func (st *Stage) sampleBaselines(g consumers.Outcome) (baselines []baseline.Weig
 
 // sampleBaseline returns a group's fault-free latency and lag for one bucket of its LagFreeLoad.
 func (st *Stage) sampleBaseline(g consumers.Outcome, bucket int) (baseline.Weighted, error) {
-	topic, loads := g.Spec.Topics[0], g.LagFreeLoad()
+	topic := g.Spec.Topics[0]
+	loads := g.LagFreeLoad()
 	rate := unit.Rate(loads.BucketRate(bucket) / float64(st.Spec.Topics[topic].Partitions))
 	sample, err := st.Sampler.GroupBaseline(st.Ctx, topic, g.Index, rate, st.Producers.PeakPartitionRate(topic), 0)
 	if err != nil {
@@ -157,7 +162,8 @@ func (st *Stage) sampleBaseline(g consumers.Outcome, bucket int) (baseline.Weigh
 
 // mergeBaselines returns a group's delivery latency and time lag during healthy operation.
 func (g *Group) mergeBaselines() (delivery, lag *stats.Sketch) {
-	delivery, lag = new(stats.Sketch), new(stats.Sketch)
+	delivery = new(stats.Sketch)
+	lag = new(stats.Sketch)
 	for _, b := range g.baselines {
 		delivery.MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount)
 		lag.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos)
@@ -168,8 +174,10 @@ func (g *Group) mergeBaselines() (delivery, lag *stats.Sketch) {
 // MeanHealthyLatency returns a group's mean delivery latency while it keeps up, including its links, at the rate at which
 // it received the most records. It needs neither Collect nor Estimate.
 func (st *Stage) MeanHealthyLatency(group int) (time.Duration, error) {
-	g, latency := st.Consumers.Outcome(group), st.GroupLinkDelay(&st.Spec.Groups[group])
-	buckets, usual := g.LagFreeLoad().Buckets, 0
+	g := st.Consumers.Outcome(group)
+	latency := st.GroupLinkDelay(&st.Spec.Groups[group])
+	buckets := g.LagFreeLoad().Buckets
+	usual := 0
 	for i := range buckets {
 		if buckets[i].RecordCount > buckets[usual].RecordCount {
 			usual = i

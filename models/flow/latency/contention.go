@@ -134,7 +134,8 @@ func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error 
 		if err != nil {
 			return err
 		}
-		total, n := backlog.Epsilon, st.groupIndexInTopic(g.outcome.Index, topic)
+		total := backlog.Epsilon
+		n := st.groupIndexInTopic(g.outcome.Index, topic)
 		for _, i := range st.StreamIndexesByTopic[topic] {
 			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), loadEnd)
 		}

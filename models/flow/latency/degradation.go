@@ -41,7 +41,8 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 	whole := st.MeasuredPartOf(timespan.Span{From: 0, To: sim.Never})
 	for i := range st.Degradation.Periods() {
 		x := &st.Degradation.Periods()[i]
-		span, reads := st.MeasuredPartOf(x.Span), x.AtMeanLoad.Groups[g.outcome.Index]
+		span := st.MeasuredPartOf(x.Span)
+		reads := x.AtMeanLoad.Groups[g.outcome.Index]
 		if reads == nil || span.To <= span.From {
 			continue
 		}
@@ -58,7 +59,8 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 			if err != nil {
 				return err
 			}
-			n, degraded := st.groupIndexInTopic(g.outcome.Index, topic), &reads.DeliveryByTopic[t]
+			n := st.groupIndexInTopic(g.outcome.Index, topic)
+			degraded := &reads.DeliveryByTopic[t]
 			total := max(backlog.Epsilon, st.topicRecordsDuring(topic, whole))
 			share := min(1-slowed.recordsByTopic[k], degraded.RecordFraction*st.topicRecordsDuring(topic, span)/total)
 			records := share * float64(delivery.Count()) / float64(len(slowed.recordsByTopic))
@@ -68,9 +70,12 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 				reads.DeliveryWaitsByTopic[t],
 			}
 			st.addSlowdown(&g.DeliveryLatencyByTopic[k], g.Waits.DeliveryLatencyByTopic[k], slow, records)
-			slowed.recordsByTopic[k], healthyLag = slowed.recordsByTopic[k]+share, healthy.LagTimeByGroup[n]
+			slowed.recordsByTopic[k] += share
+			healthyLag = healthy.LagTimeByGroup[n]
 			if degraded.Latency.Count() > 0 && (slowest == nil || degraded.Latency.Max() > slowest.Max()) {
-				slowest, slowestWaits, source.topicPosition = &degraded.Latency, reads.DeliveryWaitsByTopic[t], k
+				slowest = &degraded.Latency
+				slowestWaits = reads.DeliveryWaitsByTopic[t]
+				source.topicPosition = k
 			}
 		}
 		if slowest != nil {
@@ -86,7 +91,8 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 // unusable. The age of the others, which x holds, then replaces it.
 func (st *Stage) addDegradedLag(x *slowdown, reads *impact.DegradedReads, share float64) {
 	if reads.LagTime != nil {
-		x.slow, x.slowWaits = reads.LagTime, reads.LagWaits
+		x.slow = reads.LagTime
+		x.slowWaits = reads.LagWaits
 	}
 	st.addSlowdown(&x.group.LagTime, x.group.Waits.LagTime, x, share*float64(x.healthy.Count()))
 	x.group.addDegradedLagRecords(reads, share)

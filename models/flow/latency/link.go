@@ -91,7 +91,8 @@ func (st *Stage) addLinkLag(g *Group) {
 	var seconds, records, busy float64 // busy counts the seconds in which at least one record is under way
 	for _, b := range g.baselines {
 		if duration := time.Duration(b.DurationNanos).Seconds(); duration > 0 {
-			seconds, records = seconds+duration, records+b.RecordCount
+			seconds += duration
+			records += b.RecordCount
 			busy -= float64(duration * math.Expm1(-b.RecordCount/duration*rtt.Seconds()))
 		}
 	}
@@ -126,11 +127,13 @@ func roundTripsOf(delays []producers.LinkDelay) (all []breakdown.Delay) {
 
 // explainLinkDelays adds the delays of a topic's records on links to the waits of a group.
 func (st *Stage) explainLinkDelays(g *Group, topicPosition int, delays []producers.LinkDelay) {
-	total, spec := 0.0, g.outcome.Spec
+	total := 0.0
+	spec := g.outcome.Spec
 	for _, d := range delays {
 		total += d.Records
 	}
-	own, fetch := st.GroupLinkDelay(spec), st.Spec.RoundTripTime(spec.Location, spec.Cluster)
+	own := st.GroupLinkDelay(spec)
+	fetch := st.Spec.RoundTripTime(spec.Location, spec.Cluster)
 	var all []breakdown.Delay
 	for _, d := range delays {
 		x := breakdown.Delay{Fraction: d.Records / total}

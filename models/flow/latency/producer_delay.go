@@ -27,7 +27,8 @@ func (st *Stage) addProducerDelay(g *Group) {
 		origin := st.Consumers.OriginOf(g.outcome.Index, s.TopicPosition)
 		origin.Producer = st.Spec.Producers[s.ProducerIndex].Name
 		measured := g.outcome.StreamInputBetween(k, sim.Time(st.Spec.Warmup), s.RateCurve().End())
-		late, all := delay.DelayedRecords/delay.AcceptedRecords*measured, &g.DeliveryLatencyByTopic[s.TopicPosition]
+		late := delay.DelayedRecords / delay.AcceptedRecords * measured
+		all := &g.DeliveryLatencyByTopic[s.TopicPosition]
 		var latency stats.Sketch
 		latency.MergeScaled(all, 1, max(0, float64(all.Count())-late))
 		latency.MergeScaled(&delay.Latency, 1, late)
@@ -45,7 +46,8 @@ func (st *Stage) addProducerDelay(g *Group) {
 // isDelayMeasured draws whether a periodic measurement of the lag meets any delayed record. A short burst can be
 // written, fetched and processed between two measurements.
 func (st *Stage) isDelayMeasured(g *Group, delay *recordstream.Delay, processingSeconds float64) bool {
-	spec, writing := g.outcome.Spec, time.Duration(0)
+	spec := g.outcome.Spec
+	writing := time.Duration(0)
 	for _, x := range delay.Samples {
 		writing += x.Length()
 	}
@@ -69,7 +71,8 @@ func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds f
 			fast += length
 		}
 	}
-	processing, own := min(fast.Seconds(), processingSeconds)*float64(time.Second), float64(g.LagTime.Count())
+	processing := min(fast.Seconds(), processingSeconds) * float64(time.Second)
+	own := float64(g.LagTime.Count())
 	retained := max(own-processing-float64(slow), own*minRetainedLagWeight)
 	ages.MergeScaled(&delay.Latency, 1, processing)
 	g.Waits.LagTime.Scale(retained / own)

@@ -88,7 +88,8 @@ func (st *Stage) Collect() {
 		g.LagRecords.Merge(&own.LagRecords)
 		g.LagTime.Merge(&own.LagTime)
 		g.CommittedLag.Merge(&own.CommittedLag)
-		g.LagSeries, g.DeliveryLatencyByTopic = g.outcome.LagSeries(), make([]stats.Sketch, len(own.DeliveryLatencyByTopic))
+		g.LagSeries = g.outcome.LagSeries()
+		g.DeliveryLatencyByTopic = make([]stats.Sketch, len(own.DeliveryLatencyByTopic))
 		for k := range own.DeliveryLatencyByTopic {
 			g.DeliveryLatencyByTopic[k].Merge(&own.DeliveryLatencyByTopic[k])
 		}

@@ -86,7 +86,8 @@ func (st *Stage) baselineUsersIn(cluster int) func(sampled []wait.User) []wait.U
 
 // explainBaselines adds the waits of Group.addBaselines.
 func (st *Stage) explainBaselines(g *Group, slowed *slowedShares) {
-	run, usersOf := st.MeasuredPartOf(timespan.Span{To: sim.Never}), st.baselineUsersIn(g.outcome.Spec.Cluster)
+	run := st.MeasuredPartOf(timespan.Span{To: sim.Never})
+	usersOf := st.baselineUsersIn(g.outcome.Spec.Cluster)
 	explain := func(to *breakdown.Distribution, k int, metric groupMetric, weightOf func(baseline.Weighted) float64) {
 		var longest wait.Parts
 		for i, b := range g.baselines {
@@ -134,7 +135,8 @@ func (st *Stage) addSlowdown(to *stats.Sketch, waits *breakdown.Distribution, x 
 				peak = i
 			}
 		}
-		usual, added = usual[peak:peak+1], added[peak:peak+1]
+		usual = usual[peak : peak+1]
+		added = added[peak : peak+1]
 	}
 	var longest wait.Parts
 	for i := range usual {
@@ -151,7 +153,8 @@ func (st *Stage) addSlowdown(to *stats.Sketch, waits *breakdown.Distribution, x 
 // waitOf returns a healthy wait together with the seconds that the slowdown adds. These are charged to the events
 // that take longer in the slow sample.
 func (x *slowdown) waitOf(usual, added float64) wait.Observation {
-	o, slow := x.group.healthyWait(usual, x.metric, x.group.baselines), x.slowWaits.Nearest(usual+added)
+	o := x.group.healthyWait(usual, x.metric, x.group.baselines)
+	slow := x.slowWaits.Nearest(usual + added)
 	var increase wait.Parts
 	for _, part := range slow.Parts {
 		if i := slices.IndexFunc(o.Parts, func(p wait.Part) bool { return p.State == part.State }); i >= 0 {

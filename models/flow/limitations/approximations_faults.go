@@ -173,9 +173,11 @@ func (c *conditions) hasFaultPair(matches func(first, second *scenario.Fault) bo
 // overlapsNetworkPartition reports whether one of two outages is a network partition, and the second
 // begins during the first. A partition also matches until the preferred leaders are restored.
 func (c *conditions) overlapsNetworkPartition(first, second *scenario.Fault) bool {
-	end, other := sim.Time(first.At).Add(first.Duration), second
+	end := sim.Time(first.At).Add(first.Duration)
+	other := second
 	if classify.IsPartitionFault(second) {
-		end, other = end.Add(c.spec.Clusters[first.Target.Cluster].Config.LeaderImbalanceInterval), first
+		end = end.Add(c.spec.Clusters[first.Target.Cluster].Config.LeaderImbalanceInterval)
+		other = first
 	} else if !classify.IsPartitionFault(first) {
 		return false
 	}
@@ -208,11 +210,12 @@ func (c *conditions) estimateFaultDuration(f *scenario.Fault) time.Duration {
 	if f.Target.Kind == scenario.TargetGroupMember {
 		g := &c.spec.Groups[f.Target.Group]
 		poll := float64(g.Processing.Time.Seconds() * float64(g.Config.MaxPollRecords))
-		steps, overhead = g.MaxMembers()/g.ConsumersPerPod(), poll+(g.Startup+2*g.Config.HeartbeatInterval).Seconds()
+		steps = g.MaxMembers() / g.ConsumersPerPod()
+		overhead = poll + (g.Startup + 2*g.Config.HeartbeatInterval).Seconds()
 	} else {
 		brokers := c.spec.Clusters[f.Target.Cluster].Brokers
-		steps, overhead =
-			len(brokers), (2*classify.ControllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
+		steps = len(brokers)
+		overhead = (2*classify.ControllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
 	}
 	seconds := float64(steps) * (f.Duration.Seconds() + f.Pause.Seconds() + overhead)
 	return timespan.Scale(time.Second, min(seconds, quantity.MaxDuration.Seconds()))

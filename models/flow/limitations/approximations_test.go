@@ -35,7 +35,8 @@ func TestApproximationsNameTheAffectedMetrics(t *testing.T) {
 		withoutFault := Approximations(spec, facts)
 		for _, metric := range c.metrics {
 			names := func(a result.Approximation) bool { return slices.Contains(a.Metrics, metric) }
-			with, without := slices.ContainsFunc(withFault, names), slices.ContainsFunc(withoutFault, names)
+			with := slices.ContainsFunc(withFault, names)
+			without := slices.ContainsFunc(withoutFault, names)
 			if !with || without {
 				t.Errorf("%s is approximate with %s: %t; without it: %t", metric, c.fault, with, without)
 			}

@@ -79,7 +79,8 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	c.hasRebalances = c.hasRebalances ||
 		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return zones.StopsGroup(spec, f, &g) })
 	if f.Move != nil {
-		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle ||
+		c.hasReassignment = true
+		c.hasReplicationThrottle = c.hasReplicationThrottle ||
 			f.Move.Throttle != scenario.Unthrottled
 	}
 	isCombinedController := classify.IsControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0

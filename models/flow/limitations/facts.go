@@ -109,7 +109,8 @@ func hasCoarseRetries(p *setup.Scenario, g *scenario.Group) bool {
 	if !classify.BlocksOnFailingRecords(g) {
 		return false
 	}
-	f, partitions := g.Processing.Failing, 0
+	f := g.Processing.Failing
+	partitions := 0
 	for _, t := range g.Topics {
 		partitions += p.Spec.Topics[t].Partitions
 	}

@@ -54,7 +54,8 @@ func allIndexesOf[T any](list []T) []int {
 // labelledScopes returns the scope of each topic, producer and group. A group depends on the clients upstream of
 // it. A topic or a producer also depends on the groups downstream, which decide the outcomes of its records.
 func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
-	writers, readers := make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
+	writers := make([][]int, len(spec.Topics))
+	readers := make([][]int, len(spec.Topics))
 	forwarders := make([][]int, len(spec.Topics))
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
@@ -70,7 +71,8 @@ func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
 		}
 	}
 	for i := range spec.Topics {
-		up, down := topicsThatReach(spec, forwarders, i), spec.TopicsReachedFrom(i)
+		up := topicsThatReach(spec, forwarders, i)
+		down := spec.TopicsReachedFrom(i)
 		scopes = append(scopes, newScope(spec, metricname.OfTopic(spec.Topics[i].Name),
 			append(down, up...), clientsOfTopics(writers, up),
 			append(clientsOfTopics(forwarders, up), clientsOfTopics(readers, down)...)))
@@ -88,7 +90,8 @@ func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		up := topicsThatReach(spec, forwarders, g.Topics...)
-		producers, groups := clientsOfTopics(writers, up), append(clientsOfTopics(forwarders, up), i)
+		producers := clientsOfTopics(writers, up)
+		groups := append(clientsOfTopics(forwarders, up), i)
 		if g.Forward != nil {
 			up = append(up, *g.Forward)
 		}
@@ -175,8 +178,8 @@ func scopedOmissions(spec *scenario.Spec, list func(scopeQuery) []omission) (all
 			}
 			k := slices.IndexFunc(variants[i], func(v result.Omission) bool { return v.Reason == o.reason })
 			if k < 0 {
-				k, variants[i] =
-					len(variants[i]), append(variants[i], result.Omission{Metrics: o.metrics, Reason: o.reason})
+				k = len(variants[i])
+				variants[i] = append(variants[i], result.Omission{Metrics: o.metrics, Reason: o.reason})
 			}
 			variants[i][k].OnlyFor = append(variants[i][k].OnlyFor, s.label)
 		}
@@ -202,7 +205,8 @@ func labelsDownstreamOf(spec *scenario.Spec, producers []int) (labels []string) 
 	slices.Sort(topics)
 	isReached := make([]bool, len(spec.Topics))
 	for _, t := range spec.TopicsReachedFrom(slices.Compact(topics)...) {
-		isReached[t], labels = true, append(labels, metricname.OfTopic(spec.Topics[t].Name))
+		isReached[t] = true
+		labels = append(labels, metricname.OfTopic(spec.Topics[t].Name))
 	}
 	for i := range spec.Groups {
 		if slices.ContainsFunc(spec.Groups[i].Topics, func(t int) bool { return isReached[t] }) {

@@ -21,7 +21,8 @@ func hasOnlyConsumedDuplicates(metrics []string) bool {
 // are also missing in records.duplicated.produced.
 func withForwardedDuplicates(list func(scopeQuery) []omission) func(scopeQuery) []omission {
 	return func(s scopeQuery) []omission {
-		all, forwarding := list(s), s
+		all := list(s)
+		forwarding := s
 		forwarding.groups = slices.DeleteFunc(slices.Clone(s.groups), func(g int) bool { return s.Groups[g].Forward == nil })
 		derived := make([]omission, len(all))
 		if forwarding.hasGroup(forwardsRereads) {

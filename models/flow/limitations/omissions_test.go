@@ -87,7 +87,8 @@ faults: [{at: 1 min, %s}]`
 		if spec == nil {
 			t.Fatal(problems)
 		}
-		got, all := "computed", Omissions(spec, false)
+		got := "computed"
+		all := Omissions(spec, false)
 		i := slices.IndexFunc(all, func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) })
 		if i >= 0 {
 			got = map[bool]string{false: "omitted", true: "omitted if 0"}[all[i].AppliesOnlyToZero]

@@ -37,7 +37,8 @@ func (g *Graph) divideRereads(group consumers.Outcome, streams []consumers.Strea
 				}
 			}
 		}
-		rereads, aborted := group.Rereads(topic), group.AbortedCopies(topic)
+		rereads := group.Rereads(topic)
+		aborted := group.AbortedCopies(topic)
 		divide(rereads, func(p *pass) *effects.History { return &p.rereads })
 		divide(aborted, func(p *pass) *effects.History { return &p.aborted })
 		if !group.Spec.IgnoresRereads() {
@@ -68,14 +69,16 @@ func (g *Graph) resolvePass(p *pass) {
 		return
 	}
 	p.isResolved = true
-	spec, distinct := p.group.Spec, 0.0
+	spec := p.group.Spec
+	distinct := 0.0
 	for i := range p.reads {
 		r := &p.reads[i]
 		if !r.isFirstOfLog {
 			continue
 		}
 		g.resolveLog(r.from)
-		extra, aborted := p.readPartOf(r.from.extra), p.readPartOf(r.from.aborted)
+		extra := p.readPartOf(r.from.extra)
+		aborted := p.readPartOf(r.from.aborted)
 		if p.predecessor == nil { // A group that comes from the destroyed cluster has processed the first copies there.
 			extra = withoutReplayed(extra, r.from.recreated)
 		}
@@ -88,7 +91,8 @@ func (g *Graph) resolvePass(p *pass) {
 		}
 		overlap := min(distinct, r.Processed) // Each route carries all records, so the shorter one only repeats the longer one.
 		extra.Add(way.Count{Way: way.SeveralRoutes, Where: spec.Name, Records: overlap})
-		p.overlap, distinct = p.overlap+overlap, max(distinct, r.Processed)
+		p.overlap += overlap
+		distinct = max(distinct, r.Processed)
 		extra.Add(aborted...)
 		if spec.IgnoresUpstreamDuplicates() {
 			p.dropped += extra.Total() + resent.Total()
@@ -139,7 +143,8 @@ func withoutReplayed(copies effects.History, records float64) (rest effects.Hist
 	for _, x := range copies {
 		if x.Way.IsSwitch() {
 			removed := min(records, x.Records)
-			x.Records, records = x.Records-removed, records-removed
+			x.Records -= removed
+			records -= removed
 		}
 		rest.Add(x)
 	}
@@ -178,7 +183,8 @@ func (g *Graph) resolveLog(log *topicLog) {
 			continue
 		}
 		records := totalRecords(w.stream)
-		w.overlap, distinct = min(distinct, records), max(distinct, records)
+		w.overlap = min(distinct, records)
+		distinct = max(distinct, records)
 		second := way.Count{Way: way.SeveralRoutes, Where: p.group.Spec.Name, Records: w.overlap}
 		log.extra.Add(second)
 		g.writtenTwice.Of(g.Scenario, p.origin).Add(second)

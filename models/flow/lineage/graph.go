@@ -116,7 +116,8 @@ func New(in Input) *Graph {
 	for i := range in.Streams {
 		s := &in.Streams[i]
 		origin := g.OriginalStreamOf(s)
-		log, by := logs[nodeKey{origin, s.TopicIndex}], passes[nodeKey{origin, s.ForwardingGroupIndex}]
+		log := logs[nodeKey{origin, s.TopicIndex}]
+		by := passes[nodeKey{origin, s.ForwardingGroupIndex}]
 		w := write{stream: s, by: by, isFirstOfGroup: by != nil && !slices.Contains(by.outputs, log)}
 		log.writes = append(log.writes, w)
 		if w.isFirstOfGroup {
@@ -146,12 +147,15 @@ func (g *Graph) addPasses(group consumers.Outcome, logs map[nodeKey]*topicLog, p
 			g.passesByGroup[group.Index] = append(g.passesByGroup[group.Index], passes[key])
 			first := passes[nodeKey{key.origin, g.StandbyGroups.DeclaredIndex(group.Index)}]
 			if first != nil && first != passes[key] {
-				first.successor, passes[key].predecessor = passes[key], first
+				first.successor = passes[key]
+				passes[key].predecessor = first
 			}
 		}
-		p, log := passes[key], logs[nodeKey{key.origin, s.TopicIndex}]
+		p := passes[key]
+		log := logs[nodeKey{key.origin, s.TopicIndex}]
 		isFirst := !slices.ContainsFunc(p.reads, func(r read) bool { return r.from == log })
-		p.reads, passByStream[k] = append(p.reads, read{s, log, isFirst}), p
+		p.reads = append(p.reads, read{s, log, isFirst})
+		passByStream[k] = p
 	}
 	g.divideRereads(group, streams, passByStream)
 }

@@ -67,7 +67,8 @@ func (c *pathCounter) lostUpTo(p *pass) losses {
 // group's own topics lose only the records that neither it nor a mirror has read. What the mirror and the standby lost
 // before the failover does not matter, because the group had the originals.
 func (c *pathCounter) lostAcrossFailover(first *pass, onStandby losses) losses {
-	before, stopAt := c.lostUpTo(first), c.StandbyGroups.Replacing(first.group.Index).StopAt
+	before := c.lostUpTo(first)
+	stopAt := c.StandbyGroups.Replacing(first.group.Index).StopAt
 	lost := before.clone()
 	lost.include(onStandby.since(stopAt))
 	for i := range first.reads {
@@ -102,7 +103,8 @@ func (c *pathCounter) lostBefore(p *pass, r *read) (lost losses) {
 // addLostWrites adds the records of a stream that no broker appended although their writer sent them, and those that
 // its topic lost in sampled incidents. If skipsAborted is set, the former include the transactions that time out.
 func (c *pathCounter) addLostWrites(lost *losses, s *recordstream.Stream, skipsAborted bool) {
-	writer, topic := writerOf(s), scenario.Step{Kind: scenario.TopicStep, Index: s.TopicIndex}
+	writer := writerOf(s)
+	topic := scenario.Step{Kind: scenario.TopicStep, Index: s.TopicIndex}
 	add := func(ways effects.History, estimated float64, counted int64) {
 		for _, x := range ways {
 			step := topic
@@ -114,7 +116,9 @@ func (c *pathCounter) addLostWrites(lost *losses, s *recordstream.Stream, skipsA
 			lost.add(step, x)
 		}
 	}
-	ways, estimated, counted := c.Effects.WritesOf(s), c.Effects.Losses().Of(c.Scenario, s), c.recordsOf(s)
+	ways := c.Effects.WritesOf(s)
+	estimated := c.Effects.Losses().Of(c.Scenario, s)
+	counted := c.recordsOf(s)
 	add(ways.LostAcked, estimated.LostAcked, counted.LostAcked)
 	add(ways.LostUnconfirmed, estimated.LostUnconfirmed, counted.LostUnconfirmed)
 	isRetried := s.ForwardingGroupIndex != setup.NoIndex && c.Spec.Groups[s.ForwardingGroupIndex].Delivery == scenario.ExactlyOnce

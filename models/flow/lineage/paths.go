@@ -46,7 +46,8 @@ func (g *Graph) Paths(producers []tally.Producer, lostToAborts setup.ByProducerT
 // countPath sums the counts of the origins whose records reach the final group of a path.
 func (c *pathCounter) countPath(path *scenario.Path, ends []*pass) result.PathCounts {
 	sum := stepSums{byStep: map[scenario.Step]result.StepCounts{}, isCounted: map[any]bool{}, standbyGroups: c.StandbyGroups}
-	duplicated, hasOrigin := 0.0, map[*tally.TopicRecords]bool{}
+	duplicated := 0.0
+	hasOrigin := map[*tally.TopicRecords]bool{}
 	for _, p := range ends {
 		for _, l := range c.lostAtEnd(p) {
 			sum.add(l.step, result.StepCounts{Lost: l.events.Total()})

@@ -23,7 +23,8 @@ func SpareCores(h *scenario.Hardware, brokersWithSameHardware int) float64 {
 // request. The fixed cost of fetch requests is left out, because they grow as the broker slows down.
 func ResourceDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) [ResourcesPerBroker]float64 {
 	bytes := float64(s.MeanRecordBytes)
-	in, out := bytes*(x.ReceivedAsLeader+x.receivedAsFollower), bytes*x.sentToFollowersAndConsumers
+	in := bytes * (x.ReceivedAsLeader + x.receivedAsFollower)
+	out := bytes * x.sentToFollowersAndConsumers
 	requests := x.ReceivedAsLeader / RecordsPerFullRequest(s, x.ReceivedAsLeader)
 	return [ResourcesPerBroker]float64{
 		host.CPU:       float64((in+out)/1e6*h.CPUPerMB.Seconds()) + float64(requests*h.CPUPerRequest.Seconds()),
@@ -48,7 +49,8 @@ func RecordsPerFullRequest(s *recordstream.Stream, fraction float64) float64 {
 // PeakLoadInBrokers returns how many of a cluster's weakest brokers the sum of the peak rates of the
 // streams would keep busy, without burst credit and with the log cleaners at work.
 func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster int) (busy float64) {
-	brokers, peaks := topology.BrokersWithTLSCost(p.Spec, cluster), make([]float64, len(streams))
+	brokers := topology.BrokersWithTLSCost(p.Spec, cluster)
+	peaks := make([]float64, len(streams))
 	for i := range streams {
 		if s := &streams[i]; p.Spec.Topics[s.TopicIndex].Cluster == cluster {
 			peaks[i] = s.PeakRate(0, s.RateCurve().End())
@@ -67,7 +69,8 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 		}
 		var load [ResourcesPerBroker]float64
 		for i := range streams {
-			s, n := &streams[i], float64(len(brokers))
+			s := &streams[i]
+			n := float64(len(brokers))
 			followers := float64(p.Spec.Topics[s.TopicIndex].ReplicationFactor - 1)
 			share := BrokerStreamShare{
 				ReceivedAsLeader: 1 / n, receivedAsFollower: followers / n,

@@ -29,9 +29,12 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 		requestsByTopic[s.TopicIndex] += requests
 	}
 	for i := range spec.Groups {
-		g, partitions, requests := &spec.Groups[i], 0, 0.0
+		g := &spec.Groups[i]
+		partitions := 0
+		requests := 0.0
 		for _, t := range g.Topics {
-			partitions, requests = partitions+spec.Topics[t].Partitions, requests+requestsByTopic[t]
+			partitions += spec.Topics[t].Partitions
+			requests += requestsByTopic[t]
 		}
 		c := &spec.Clusters[g.Cluster]
 		sessions := float64(max(1, min(partitions, g.Members*len(c.Brokers))))
@@ -58,13 +61,16 @@ func produceRequestRates(spec *scenario.Spec, s *recordstream.Stream, bytesPerSe
 		p.Client = spec.Groups[s.ForwardingGroupIndex].Writer.Client
 	}
 	rules := clientrules.ProducerOf(p.Client)
-	records, queues, partitions := bytesPerSecond/float64(s.MeanRecordBytes), float64(max(1, p.Instances)), 1.0
+	records := bytesPerSecond / float64(s.MeanRecordBytes)
+	queues := float64(max(1, p.Instances))
+	partitions := 1.0
 	if clientrules.FillsBatchPerPartition(&p) {
 		destinations := float64(min(brokers, s.PartitionCount()))
 		if rules.OnePartitionPerRequest {
 			destinations = float64(s.PartitionCount())
 		}
-		queues, partitions = queues*destinations, float64(s.PartitionCount())/destinations
+		queues = queues * destinations
+		partitions = float64(s.PartitionCount()) / destinations
 	}
 	maxBytes, maxRecords := producer.BatchCapacity(&rules, s.Config)
 	perBatch := float64(max(1, min(int64(maxBytes/s.MeanRecordBytes), maxRecords)))
@@ -92,7 +98,8 @@ func (f fetchSessions) cores(c *scenario.Cluster, wakeups float64) float64 {
 	if c.Brokers[0].Rack != c.Brokers[len(c.Brokers)/2].Rack || c.Brokers[0].Rack != c.Brokers[len(c.Brokers)-1].Rack {
 		rtt = h.RTTCrossRack
 	}
-	busy, rate := cpu+rtt.Median.Seconds(), wakeups/f.count
+	busy := cpu + rtt.Median.Seconds()
+	rate := wakeups / f.count
 	return f.count * cpu / (busy + min(f.maxWait.Seconds(), math.Exp(-rate*busy)/rate))
 }
 

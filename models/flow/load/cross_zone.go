@@ -50,7 +50,8 @@ func (st *Stage) ReadersAt(at sim.Time) []TopicReaders {
 			}
 			all[t].fromLeaders++
 			for rack, share := range spread {
-				all[t].inRegion, all[t].byRack[rack] = all[t].inRegion+share, all[t].byRack[rack]+share
+				all[t].inRegion += share
+				all[t].byRack[rack] += share
 			}
 		}
 	}
@@ -107,11 +108,18 @@ func (r *TopicReaders) addCrossZoneReads(
 // writersAt returns the racks from which a record stream is written at the given time. Clients of
 // another cluster without a link are assumed to be spread evenly.
 func (st *Stage) writersAt(s *recordstream.Stream, at sim.Time) setup.RackSpread {
-	p, cluster := &st.Spec.Producers[s.ProducerIndex], st.Spec.Topics[s.TopicIndex].Cluster
-	spread, home, location, zones := st.Racks.Producers[s.ProducerIndex], st.Spec.Topics[p.Topic].Cluster, p.Location, p.Zones
+	p := &st.Spec.Producers[s.ProducerIndex]
+	cluster := st.Spec.Topics[s.TopicIndex].Cluster
+	spread := st.Racks.Producers[s.ProducerIndex]
+	home := st.Spec.Topics[p.Topic].Cluster
+	location := p.Location
+	zones := p.Zones
 	if i := s.ForwardingGroupIndex; i != setup.NoIndex {
 		g := &st.Spec.Groups[i]
-		spread, home, location, zones = st.Racks.Groups[i], g.Cluster, g.Location, g.Zones
+		spread = st.Racks.Groups[i]
+		home = g.Cluster
+		location = g.Location
+		zones = g.Zones
 	}
 	switch racks := len(st.Racks.Names[cluster]); {
 	case st.Spec.RoundTripTime(location, cluster) > 0:

@@ -86,7 +86,8 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 			}
 			w.CleanerTraffic = st.CleanerTrafficByBroker(states)
 		}
-		list, before = append(list, w), states
+		list = append(list, w)
+		before = states
 	}
 	st.latestIntervals = list
 	return list
@@ -94,8 +95,10 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 
 // copyDivisionFrom gives the interval the same division of the regular traffic as another one.
 func (iv *SteadyInterval) copyDivisionFrom(other *SteadyInterval) {
-	iv.StreamSharesByBroker, iv.LeaderCountsByBroker = other.StreamSharesByBroker, other.LeaderCountsByBroker
-	iv.CrossZoneCopiesByStream, iv.shareChangesByBroker = other.CrossZoneCopiesByStream, other.shareChangesByBroker
+	iv.StreamSharesByBroker = other.StreamSharesByBroker
+	iv.LeaderCountsByBroker = other.LeaderCountsByBroker
+	iv.CrossZoneCopiesByStream = other.CrossZoneCopiesByStream
+	iv.shareChangesByBroker = other.shareChangesByBroker
 }
 
 // divideTrafficAmongBrokers divides the traffic of each producer and topic among the brokers for one
@@ -109,7 +112,8 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 	isCounted := make([]bool, len(st.Spec.Topics)) // Count each leader once, although several streams may write to its topic.
 	for i := range st.Streams {
 		s := &st.Streams[i]
-		writers, copies := st.writersAt(s, w.From), &w.CrossZoneCopiesByStream[i]
+		writers := st.writersAt(s, w.From)
+		copies := &w.CrossZoneCopiesByStream[i]
 		for n := range st.TopicAt(s.TopicIndex, w.From).Partitions {
 			p := int32(st.Cluster.FirstPartition(s.TopicIndex) + n)
 			replicas := st.Faults.ReachableReplicas(st.Cluster.ReplicasLeaderFirst(p, w.From), states, w.From)
@@ -136,7 +140,8 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 func (iv *SteadyInterval) AddPartitionTraffic(
 	replicas []kafka.BrokerID, states []faults.BrokerState, stream int, share float64, readers *TopicReaders,
 ) kafka.BrokerID {
-	liveReplicas, leader := 0, kafka.NoBroker
+	liveReplicas := 0
+	leader := kafka.NoBroker
 	for _, b := range replicas {
 		if states[b] == faults.BrokerDown {
 			continue

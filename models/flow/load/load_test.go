@@ -25,7 +25,8 @@ func newStage(t *testing.T, overrides ...string) *load.Stage {
 // checkTraffic compares the MB/s that each broker receives and sends at 15 min.
 func checkTraffic(t *testing.T, st *load.Stage, want [3][2]float64) {
 	t.Helper()
-	at, intervals := sim.Time(15*time.Minute), st.SteadyIntervals(nil)
+	at := sim.Time(15 * time.Minute)
+	intervals := st.SteadyIntervals(nil)
 	iv := &intervals[slices.IndexFunc(intervals, func(iv load.SteadyInterval) bool { return iv.To > at })]
 	for b := range want {
 		var got load.Traffic
@@ -75,7 +76,8 @@ func TestExtraTrafficAppliesOnlyToItsBrokersAndPeriod(t *testing.T) {
 // TestPageCacheHoldsTheLatestWrites writes 30 MB/s to a page cache of 3 GB, which therefore holds 100 s.
 func TestPageCacheHoldsTheLatestWrites(t *testing.T) {
 	t.Parallel()
-	mean, now := newStage(t, "cluster.hardware.page_cache", "3 GB").MeanLoadOf(1), sim.Time(400*time.Second)
+	mean := newStage(t, "cluster.hardware.page_cache", "3 GB").MeanLoadOf(1)
+	now := sim.Time(400 * time.Second)
 	// The search stops at a step of 1/40 of the 400 s, and errs by at most two such steps.
 	if age := now.Sub(mean.PageCacheEvictionHorizon(0, now)); age < 100*time.Second || age > 120*time.Second {
 		t.Errorf("the oldest cached data is %v old, want 100 s", age)

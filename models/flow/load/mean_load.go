@@ -71,11 +71,14 @@ func (l *MeanBrokerLoad) sumStreams(duration time.Duration) {
 	var stored, sent recordstream.CurveBuilder
 	length := max(time.Second, duration/setup.LoadSamplesPerRun)
 	for at := sim.Time(0); at < sim.Time(duration); at = at.Add(length) {
-		step, in, out := timespan.Span{From: at, To: min(at.Add(length), sim.Time(duration))}, 0.0, 0.0
+		step := timespan.Span{From: at, To: min(at.Add(length), sim.Time(duration))}
+		in := 0.0
+		out := 0.0
 		for i := range l.streams {
 			p := &l.streams[i]
 			bytes := float64(p.RecordsBetween(step.From, step.To) * float64(p.MeanRecordBytes))
-			in, out = in+float64(bytes*p.replicationFactor), out+float64(bytes*p.sendsPerByte)
+			in += float64(bytes * p.replicationFactor)
+			out += float64(bytes * p.sendsPerByte)
 		}
 		stored.Add(step, in)
 		sent.Add(step, out)

@@ -18,15 +18,18 @@ func (d *PeakDemand) Include(other PeakDemand) {
 	for r, amount := range other.Resources {
 		d.Resources[r] = max(d.Resources[r], amount)
 	}
-	d.FromProducers, d.ToConsumers = max(d.FromProducers, other.FromProducers), max(d.ToConsumers, other.ToConsumers)
+	d.FromProducers = max(d.FromProducers, other.FromProducers)
+	d.ToConsumers = max(d.ToConsumers, other.ToConsumers)
 }
 
 // PeakDemands returns the demand on each broker's machine in a scenario with one cluster, given the
 // records/s of each stream. Groups that fetch from followers read evenly from all replicas.
 func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64) []PeakDemand {
-	fromLeader, fromReplicas := make([]float64, len(p.Spec.Topics)), make([]float64, len(p.Spec.Topics))
+	fromLeader := make([]float64, len(p.Spec.Topics))
+	fromReplicas := make([]float64, len(p.Spec.Topics))
 	for i := range p.Spec.Groups {
-		g, readers := &p.Spec.Groups[i], fromLeader
+		g := &p.Spec.Groups[i]
+		readers := fromLeader
 		if p.Spec.FetchesFromFollowers(g) {
 			readers = fromReplicas
 		}
@@ -36,9 +39,11 @@ func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64)
 	}
 	h := cluster.Broker(1).Hardware
 	isShared := [ResourcesPerBroker]bool{host.CPU: h.CPUShared, host.NetworkIn: h.NetworkShared, host.NetworkOut: h.NetworkShared, host.DiskBusyTime: h.DiskShared}
-	demands, shares := make([]PeakDemand, cluster.BrokerCount()), make([]BrokerStreamShare, cluster.BrokerCount())
+	demands := make([]PeakDemand, cluster.BrokerCount())
+	shares := make([]BrokerStreamShare, cluster.BrokerCount())
 	for i := range p.Streams {
-		s, t := &p.Streams[i], p.Streams[i].TopicIndex
+		s := &p.Streams[i]
+		t := p.Streams[i].TopicIndex
 		divideAmongBrokers(p, cluster, s, fromLeader[t], fromReplicas[t], shares)
 		bytes := rates[i] * float64(s.MeanRecordBytes)
 		for b := range shares {
@@ -63,9 +68,11 @@ func divideAmongBrokers(p *setup.Scenario, cluster *topology.Topology, s *record
 	t := s.TopicIndex
 	clear(shares)
 	for n := range p.Spec.Topics[t].Partitions {
-		replicas, share := cluster.ReplicasOf(t, n), s.RecordFractionOfPartition(n)
+		replicas := cluster.ReplicasOf(t, n)
+		share := s.RecordFractionOfPartition(n)
 		for k, b := range replicas {
-			x, reads := &shares[b-1], share*fromReplicas/float64(len(replicas))
+			x := &shares[b-1]
+			reads := share * fromReplicas / float64(len(replicas))
 			if k == 0 {
 				reads += float64(share * fromLeader)
 				x.ReceivedAsLeader += share
@@ -74,7 +81,8 @@ func divideAmongBrokers(p *setup.Scenario, cluster *topology.Topology, s *record
 			} else {
 				x.receivedAsFollower += share
 			}
-			x.sentToFollowersAndConsumers, x.sentToConsumers = x.sentToFollowersAndConsumers+reads, x.sentToConsumers+reads
+			x.sentToFollowersAndConsumers += reads
+			x.sentToConsumers += reads
 		}
 	}
 }

@@ -60,9 +60,11 @@ func appendShareChanges(changes []ShareChange, from, to []BrokerStreamShare) []S
 		case len(from) > 0 && len(to) > 0 && from[0] == to[0]:
 			from, to = from[1:], to[1:]
 		case len(to) == 0 || len(from) > 0 && from[0].StreamIndex <= to[0].StreamIndex:
-			changes, from = append(changes, ShareChange{from[0], -1}), from[1:]
+			changes = append(changes, ShareChange{from[0], -1})
+			from = from[1:]
 		default:
-			changes, to = append(changes, ShareChange{to[0], 1}), to[1:]
+			changes = append(changes, ShareChange{to[0], 1})
+			to = to[1:]
 		}
 	}
 	return changes

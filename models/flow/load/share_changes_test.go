@@ -9,7 +9,8 @@ func TestShareChangesGiveTheTrafficOfTheCompleteList(t *testing.T) {
 	}
 	from := []BrokerStreamShare{share(0, 1, 0), share(1, 0, 1), share(2, 0.5, 0), share(4, 1, 1)}
 	to := []BrokerStreamShare{share(0, 1, 0), share(1, 1, 0), share(3, 0, 0.25), share(4, 1, 1)}
-	changes, bytes := appendShareChanges(nil, from, to), []float64{1, 10, 100, 1000, 10_000}
+	changes := appendShareChanges(nil, from, to)
+	bytes := []float64{1, 10, 100, 1000, 10_000}
 	var got, want Traffic
 	got.SetRegular(&SteadyInterval{StreamSharesByBroker: [][]BrokerStreamShare{from}, shareChangesByBroker: [][]ShareChange{changes}}, 0, bytes)
 	want.SetRegular(&SteadyInterval{StreamSharesByBroker: [][]BrokerStreamShare{to}}, 0, bytes)

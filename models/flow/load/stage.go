@@ -37,4 +37,7 @@ func (st *Stage) AddExtra(loads ...Extra) {
 func (st *Stage) ClearExtra() { st.extraLoads = nil }
 
 // Detach makes a copy of the stage independent of its original.
-func (st *Stage) Detach() { st.extraLoads, st.summedLoads = slices.Clone(st.extraLoads), nil }
+func (st *Stage) Detach() {
+	st.extraLoads = slices.Clone(st.extraLoads)
+	st.summedLoads = nil
+}

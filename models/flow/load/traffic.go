@@ -60,7 +60,11 @@ func (t *Traffic) SetRegular(iv *SteadyInterval, broker int, bytes []float64) {
 		out = max(0, out+float64(rate*x.sentToFollowersAndConsumers))
 		read = max(0, read+float64(rate*x.readFromDisk))
 	}
-	t.NetworkIn, t.NetworkOut, t.DiskWrite, t.DiskRead, t.CleanerCores = in, out, in, read, 0
+	t.NetworkIn = in
+	t.NetworkOut = out
+	t.DiskWrite = in
+	t.DiskRead = read
+	t.CleanerCores = 0
 	if iv.CleanerTraffic != nil {
 		t.Add(&iv.CleanerTraffic[broker])
 	}
@@ -71,7 +75,9 @@ func (t *Traffic) SetTotal(iv *SteadyInterval, broker int, bytes []float64) {
 	t.SetRegular(iv, broker, bytes)
 	if iv.ExtraTrafficByBroker != nil {
 		t.Add(&iv.ExtraTrafficByBroker[broker])
-		t.NetworkIn, t.NetworkOut, t.DiskWrite = max(0, t.NetworkIn), max(0, t.NetworkOut), max(0, t.DiskWrite)
+		t.NetworkIn = max(0, t.NetworkIn)
+		t.NetworkOut = max(0, t.NetworkOut)
+		t.DiskWrite = max(0, t.DiskWrite)
 	}
 }
 

@@ -62,7 +62,8 @@ func (st *Stage) AddBrokerWork(u *Usage, resource wait.Reason, cluster int, peri
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		if t := &st.Spec.Topics[s.TopicIndex]; t.Cluster == cluster {
-			bytes, replicas := s.RecordsBetween(period.From, period.To)*float64(s.MeanRecordBytes), float64(t.ReplicationFactor)
+			bytes := s.RecordsBetween(period.From, period.To) * float64(s.MeanRecordBytes)
+			replicas := float64(t.ReplicationFactor)
 			written := Traffic{NetworkIn: bytes * replicas, NetworkOut: bytes * (replicas - 1), DiskWrite: bytes * replicas}
 			u.AddWriter(s, written.bytesThrough(resource, h))
 		}

@@ -62,7 +62,8 @@ const (
 
 // Relay returns what the relay sends throughout the run, and how many records are in the store at its end.
 func Relay(c *Config) (steps []Step, left float64) {
-	lanes, changes := lanesOf(c.Holds), append(slices.Clone(c.Changes), c.LastRecord, c.RunEnd)
+	lanes := lanesOf(c.Holds)
+	changes := append(slices.Clone(c.Changes), c.LastRecord, c.RunEnd)
 	for _, h := range c.Holds {
 		changes = append(changes, h.From, h.To)
 	}
@@ -120,7 +121,8 @@ func (l *lane) isHeldAt(now sim.Time) bool {
 // planCatchUp returns the records per second by which the lanes with a backlog exceed their regular rate, scaled to
 // all records. It shortens the step if one of them is about to catch up.
 func (c *Config) planCatchUp(step *timespan.Span, lanes []lane) (spare float64) {
-	width, least := 0.0, 0.0
+	width := 0.0
+	least := 0.0
 	for i := range lanes {
 		if l := &lanes[i]; l.stored > 0 && !l.isHeldAt(step.From) {
 			width += l.width
@@ -166,6 +168,7 @@ func (c *Config) advance(l *lane, step *Step, created, spare float64) {
 			l.oldest = min(step.To, c.LastRecord)
 		}
 		late.Shortest = min(late.Longest, step.To.Sub(l.oldest))
-		step.Records, step.Late = step.Records+late.Records, append(step.Late, late)
+		step.Records += late.Records
+		step.Late = append(step.Late, late)
 	}
 }

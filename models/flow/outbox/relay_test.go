@@ -35,7 +35,9 @@ func TestRelayCatchesUpAtItsSpareRate(t *testing.T) {
 		for _, step := range steps {
 			total += step.Records
 			for _, x := range step.Late {
-				late, caughtUpAt, longest = late+x.Records, step.To.Sub(0).Seconds(), max(longest, x.Longest.Seconds())
+				late += x.Records
+				caughtUpAt = step.To.Sub(0).Seconds()
+				longest = max(longest, x.Longest.Seconds())
 			}
 		}
 		// The last step of a catch-up may last up to shortestStep too long, in which 2 records arrive.

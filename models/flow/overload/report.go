@@ -26,7 +26,8 @@ func (o *Stats) Add(resource int, at sim.Time, hadBurstCredit bool) {
 	if x.brokers == 0 || at < x.firstAt {
 		x.firstAt = at
 	}
-	x.brokers, x.hadBurstCredit = x.brokers+1, x.hadBurstCredit || hadBurstCredit
+	x.brokers++
+	x.hadBurstCredit = x.hadBurstCredit || hadBurstCredit
 }
 
 // Warnings returns one warning per overloaded resource, made by newWarning. Times are rounded so

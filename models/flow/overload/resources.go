@@ -55,7 +55,8 @@ func (st *Stage) newBrokerResources() brokerResources {
 	for b := range brokers {
 		h := brokers[b].Hardware
 		first, sharers := st.HostOf(b)
-		credit, cores := load.NewBurstCredit(h), load.SpareCores(h, sharers)
+		credit := load.NewBurstCredit(h)
+		cores := load.SpareCores(h, sharers)
 		buckets := [load.ResourcesPerBroker]host.TokenBucket{
 			host.NewTokenBucket(cores, cores, 0), credit.InboundBucket, credit.OutboundBucket, credit.DiskBucket,
 		}
@@ -110,7 +111,9 @@ func (rs *brokerResources) beginPeriod(seconds float64) {
 		if host.Resource(i%load.ResourcesPerBroker) == host.DiskBusyTime {
 			amount += max(0, host.DirtyHeadroomBytes(r.hardware, r.bucket.BaseRate)-r.backlog)
 		}
-		r.capacity, r.used, r.growth = amount/seconds-r.reserved, 0, 0
+		r.capacity = amount/seconds - r.reserved
+		r.used = 0
+		r.growth = 0
 	}
 }
 
@@ -141,7 +144,9 @@ func (rs *brokerResources) reserveForCleaners(trafficByBroker []load.Traffic) {
 		rs.all[i].reserved = 0
 	}
 	for b := range trafficByBroker {
-		t, cpu, disk := &trafficByBroker[b], &rs.all[rs.indexes[b][host.CPU]], &rs.all[rs.indexes[b][host.DiskBusyTime]]
+		t := &trafficByBroker[b]
+		cpu := &rs.all[rs.indexes[b][host.CPU]]
+		disk := &rs.all[rs.indexes[b][host.DiskBusyTime]]
 		cpu.reserved = min(cpu.reserved+t.CleanerCores, compaction.ContendedShare*cpu.bucket.BaseRate)
 		disk.reserved = min(disk.reserved+t.DiskWriteEquivalent(disk.hardware), compaction.ContendedShare*disk.bucket.BaseRate)
 	}

@@ -77,7 +77,8 @@ func (s *schedule) beginInterval(lanes []*leaderLane, duration time.Duration) {
 	if s.isCoarse {
 		periods = max(minCoarsePeriods, maxLanePeriods/(1+len(lanes)))
 	}
-	s.longest, s.length = max(time.Second, duration/time.Duration(min(sendqueue.MinSteps, periods))), 0
+	s.longest = max(time.Second, duration/time.Duration(min(sendqueue.MinSteps, periods)))
+	s.length = 0
 }
 
 // endOfPeriodFrom returns the end of the next period, which starts at the given time and ends by limit.
@@ -112,9 +113,11 @@ func (s *schedule) changesBetween(from, to sim.Time) []sim.Time {
 // after which the periods start over. If the load changes gradually, the period is halved until it is steady.
 func (s *schedule) cutBeforePeak(at, end sim.Time) sim.Time {
 	hasPeakBy := func(to sim.Time) bool { return s.peakIn(timespan.Span{From: at, To: to}).ratio > flatPeakRatio }
-	changes, cut := s.changesBetween(at+1, end), end
+	changes := s.changesBetween(at+1, end)
+	cut := end
 	if n := sort.Search(len(changes), func(i int) bool { return hasPeakBy(changes[i]) }); n > 0 {
-		s.length, s.cutsLeft = 0, s.cutsLeft-1
+		s.length = 0
+		s.cutsLeft--
 		return changes[n-1]
 	} else if len(changes) > 0 {
 		cut = changes[0]
@@ -123,7 +126,8 @@ func (s *schedule) cutBeforePeak(at, end sim.Time) sim.Time {
 		cut = at + (cut-at)/2
 	}
 	if cut < end {
-		s.length, s.cutsLeft = cut.Sub(at), s.cutsLeft-1
+		s.length = cut.Sub(at)
+		s.cutsLeft--
 	}
 	return cut
 }
@@ -132,7 +136,8 @@ func (s *schedule) cutBeforePeak(at, end sim.Time) sim.Time {
 // overestimate a peak but not miss one.
 func (o *simulator) peakIn(x timespan.Span) (p peak) {
 	seconds := x.Length().Seconds()
-	highest, mean := make([]float64, len(o.writers)), make([]float64, len(o.writers))
+	highest := make([]float64, len(o.writers))
+	mean := make([]float64, len(o.writers))
 	isSteady := true
 	for i := range o.writers {
 		s := &o.stage.Streams[i]
@@ -143,7 +148,8 @@ func (o *simulator) peakIn(x timespan.Span) (p peak) {
 		return p
 	}
 	for i := range o.resources.all {
-		o.resources.all[i].highestLoad, o.resources.all[i].meanLoad = 0, 0
+		o.resources.all[i].highestLoad = 0
+		o.resources.all[i].meanLoad = 0
 	}
 	for i := range o.writers {
 		for _, l := range o.writers[i].lanes {

@@ -35,15 +35,19 @@ type resourceUse struct {
 // buildLeaderLanes divides every record stream by leader, for the broker states and leaders at the
 // given time. Partitions without a leader belong to no lane.
 func (o *simulator) buildLeaderLanes(at sim.Time) {
-	c, states, readers := &o.stage.Cluster, o.stage.Faults.BrokerStatesAt(at), o.stage.Load.ReadersAt(at)
+	c := &o.stage.Cluster
+	states := o.stage.Faults.BrokerStatesAt(at)
+	readers := o.stage.Load.ReadersAt(at)
 	for i := range o.resources.all {
 		r := &o.resources.all[i]
-		r.limitedLeaders, r.usage = r.limitedLeaders[:0], resourceUsage{lanes: r.usage.lanes[:0]}
+		r.limitedLeaders = r.limitedLeaders[:0]
+		r.usage = resourceUsage{lanes: r.usage.lanes[:0]}
 	}
 	o.lanes = nil
 	trafficByLeader := make([]load.SteadyInterval, c.BrokerCount()) // of one stream at a time
 	for i := range o.writers {
-		w, s := &o.writers[i], &o.stage.Streams[i]
+		w := &o.writers[i]
+		s := &o.stage.Streams[i]
 		for n := range o.stage.TopicAt(s.TopicIndex, at).Partitions {
 			replicas := c.ReplicasLeaderFirst(int32(c.FirstPartition(s.TopicIndex)+n), at)
 			leader := replicas[0]
@@ -65,7 +69,8 @@ func (o *simulator) buildLeaderLanes(at sim.Time) {
 
 // replaceLanesOf gives a writer one lane for each leader that has traffic, and empties trafficByLeader.
 func (o *simulator) replaceLanesOf(w *writer, s *recordstream.Stream, trafficByLeader []load.SteadyInterval) {
-	w.lanes, w.ledFraction = w.lanes[:0], 0
+	w.lanes = w.lanes[:0]
+	w.ledFraction = 0
 	for leader := range trafficByLeader {
 		shares := trafficByLeader[leader].StreamSharesByBroker
 		if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > 0 {
@@ -82,7 +87,8 @@ func (o *simulator) replaceLanesOf(w *writer, s *recordstream.Stream, trafficByL
 func (o *simulator) addLeaderLane(
 	w *writer, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare,
 ) {
-	rs, width := &o.resources, shares[leader][0].ReceivedAsLeader
+	rs := &o.resources
+	width := shares[leader][0].ReceivedAsLeader
 	l := &leaderLane{
 		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
 		recordsPerRound: w.instances * load.RecordsPerFullRequest(s, width),
@@ -110,7 +116,9 @@ func (o *simulator) addLeaderLane(
 			}
 		}
 	}
-	w.lanes, w.ledFraction, o.lanes = append(w.lanes, l), w.ledFraction+width, append(o.lanes, l)
+	w.lanes = append(w.lanes, l)
+	w.ledFraction += width
+	o.lanes = append(o.lanes, l)
 }
 
 // allocateCapacity divides the brokers' capacity among the lanes by weighted max-min fairness. A
@@ -148,10 +156,13 @@ func (o *simulator) allocateCapacity() {
 // resetAllocation unsettles all lanes, and sets the use of each resource to 0.
 func (o *simulator) resetAllocation() {
 	for i := range o.resources.all {
-		o.resources.all[i].used, o.resources.all[i].growth, o.resources.all[i].roundDuration = 0, 0, 0
+		o.resources.all[i].used = 0
+		o.resources.all[i].growth = 0
+		o.resources.all[i].roundDuration = 0
 	}
 	for _, l := range o.lanes {
-		l.rate, l.isSettled = 0, false
+		l.rate = 0
+		l.isSettled = false
 		for _, u := range l.uses {
 			u.resource.growth += float64(l.recordsPerRound * u.perRecord)
 		}
@@ -175,11 +186,13 @@ func (o *simulator) roundsUntilNextSettlement(least float64) float64 {
 	rounds := math.Inf(1)
 	for i := range o.writers {
 		w := &o.writers[i]
-		missing, growth := w.demand, 0.0
+		missing := w.demand
+		growth := 0.0
 		for _, l := range w.lanes {
 			missing -= l.rate
 			if !l.isSettled {
-				growth, rounds = growth+l.recordsPerRound, min(rounds, (l.demand-l.rate)/l.recordsPerRound)
+				growth += l.recordsPerRound
+				rounds = min(rounds, (l.demand-l.rate)/l.recordsPerRound)
 			}
 		}
 		if growth > 0 {
@@ -271,7 +284,8 @@ func (w *writer) allocatedRate() (rate float64) {
 func (l *leaderLane) busiestResource() (busiest *brokerResource, utilization float64) {
 	for _, u := range l.uses {
 		if own := u.resource.used / u.resource.capacity; u.limitsWrite && own > utilization {
-			busiest, utilization = u.resource, own
+			busiest = u.resource
+			utilization = own
 		}
 	}
 	return busiest, utilization

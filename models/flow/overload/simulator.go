@@ -112,7 +112,8 @@ func (o *simulator) runPeriod(x timespan.Span) {
 	isContended := o.hasBacklog()
 	for i := range o.resources.all {
 		if r := &o.resources.all[i]; r.used > r.capacity*(1+rounding.SaturationTolerance) {
-			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
+			r.overloadedAt = min(r.overloadedAt, x.From)
+			isContended = true
 		}
 	}
 	for client := range o.limits {
@@ -144,20 +145,27 @@ func (o *simulator) runPeriod(x timespan.Span) {
 // setDemand computes how many records per second the writer of stream i offers and wants to write
 // in a period, and adds the offered load to the resources.
 func (o *simulator) setDemand(i int, x timespan.Span) {
-	w, s, seconds := &o.writers[i], &o.stage.Streams[i], x.To.Sub(x.From).Seconds()
-	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
+	w := &o.writers[i]
+	s := &o.stage.Streams[i]
+	seconds := x.To.Sub(x.From).Seconds()
+	// unassigned counts the held records that are not queued in a lane
+	unassigned := w.heldRecords
+	allowed := math.Inf(1)
 	if w.queue == nil {
 		sourceFraction := max(o.stage.Streams[s.SourceStreamIndex].FractionOfProducerRate, backlog.Epsilon)
 		w.surplus = o.writers[s.SourceStreamIndex].surplus * s.FractionOfProducerRate / sourceFraction
 		w.offered = max(0, s.RecordsBetween(x.From, x.To)/seconds+w.surplus)
 	} else {
 		b := o.backlogs[s.ProducerClientIndex]
-		w.offered, unassigned = w.queue.OfferedRecords(x)/seconds, b.BlockedRecords(w.queue)
+		w.offered = w.queue.OfferedRecords(x) / seconds
+		unassigned = b.BlockedRecords(w.queue)
 		w.hasFullBuffer, allowed = b.IsFull(), b.QuotaRate(x)*s.FractionOfProducerRate
 	}
-	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
+	w.demand = w.ledFraction * min(allowed, w.offered+w.heldRecords/seconds)
+	w.isLimited = false
 	for _, l := range w.lanes {
-		l.rate, l.demand = l.width*min(allowed, w.offered), math.Inf(1)
+		l.rate = l.width * min(allowed, w.offered)
+		l.demand = math.Inf(1)
 		l.addLoad(l.rate)
 		if !w.isAdaptive {
 			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.QueuedIn(l.start, l.width)/seconds
@@ -219,7 +227,8 @@ func (l *leaderLane) slowestResource() (slowest *brokerResource) {
 	longest := time.Duration(0)
 	for _, u := range l.uses {
 		if u.limitsWrite && u.resource.roundDuration > longest {
-			slowest, longest = u.resource, u.resource.roundDuration
+			slowest = u.resource
+			longest = u.resource.roundDuration
 		}
 	}
 	return slowest
@@ -231,18 +240,21 @@ func (o *simulator) limitForwarding(i int, x timespan.Span) {
 	if !w.isLimited && w.heldRecords == 0 {
 		return
 	}
-	rate, seconds := math.Inf(1), x.To.Sub(x.From).Seconds()
+	rate := math.Inf(1)
+	seconds := x.To.Sub(x.From).Seconds()
 	var awaited *brokerResource
 	for _, l := range w.lanes {
 		if own, busiest := l.maxRate(); own/l.width < rate {
-			rate, awaited = own/l.width, busiest
+			rate = own / l.width
+			awaited = busiest
 		}
 	}
 	o.stage.Effects.AddWriteLimit(sendqueue.Limit{
 		Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: rate, Cause: o.causeOf(awaited, x.From),
 	})
 	accepted := min(rate, w.offered+w.heldRecords/seconds)
-	w.surplus, w.hasFullBuffer = w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
+	w.surplus = w.surplus + accepted - w.offered
+	w.hasFullBuffer = rate < w.offered+w.heldRecords/seconds
 	w.heldRecords = max(0, w.heldRecords+float64((w.offered-rate)*seconds))
 	for _, l := range w.lanes {
 		l.rate = accepted * l.width
@@ -257,11 +269,13 @@ func (o *simulator) chargeAcceptedRecords(seconds float64) {
 	}
 	o.longestDelay = 0
 	for i := range o.writers {
-		w, scale := &o.writers[i], 1.0
+		w := &o.writers[i]
+		scale := 1.0
 		if s := w.queue; s != nil {
 			accepted := s.TakeAccepted() / seconds
 			blocked := o.backlogs[o.stage.Streams[i].ProducerClientIndex].BlockedRecords(s)
-			w.heldRecords, w.surplus = s.QueuedRecords()+blocked, accepted-w.offered
+			w.heldRecords = s.QueuedRecords() + blocked
+			w.surplus = accepted - w.offered
 			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), backlog.Epsilon))
 			o.longestDelay = max(o.longestDelay, s.OldestRecordAge())
 		}
@@ -277,10 +291,13 @@ func (o *simulator) chargeAcceptedRecords(seconds float64) {
 // same factor, and a group is limited by its slowest leader.
 func (o *simulator) limitReads(x timespan.Span) {
 	for i := range o.writers {
-		w, factor, isLimited := &o.writers[i], math.Inf(1), false
+		w := &o.writers[i]
+		factor := math.Inf(1)
+		isLimited := false
 		for _, l := range w.lanes {
 			if r := l.outboundLink; r.backlog > 0 || r.used > r.capacity*(1+rounding.SaturationTolerance) {
-				factor, isLimited = min(factor, r.capacity/r.used), true
+				factor = min(factor, r.capacity/r.used)
+				isLimited = true
 			}
 		}
 		if rate := w.allocatedRate(); isLimited && rate > 0 {

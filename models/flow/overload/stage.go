@@ -60,7 +60,9 @@ func (st *Stage) findIntervals() (intervals []timespan.Span) {
 	if busy <= 1 {
 		return nil
 	}
-	steady, resources, mayBeExceeded := st.Load.SteadyIntervals(st.Degradation.Spans()), st.newBrokerResources(), false
+	steady := st.Load.SteadyIntervals(st.Degradation.Spans())
+	resources := st.newBrokerResources()
+	mayBeExceeded := false
 	for i := 0; i < len(steady); {
 		w := steady[i]
 		// Join intervals that differ only in their extra loads.

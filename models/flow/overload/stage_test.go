@@ -161,7 +161,8 @@ func TestPeaksBeyondTheBudgetAreReported(t *testing.T) {
 			}
 			return peak{ratio: float64(x.Length()) / float64(min(x.To, burst.To)-max(x.From, burst.From))}
 		}
-		periods, day := 0, sim.Time(24*time.Hour)
+		periods := 0
+		day := sim.Time(24 * time.Hour)
 		for at := sim.Time(0); at < day; periods++ {
 			at = s.endOfPeriodFrom(at, day)
 		}

@@ -75,7 +75,8 @@ func (u *resourceUsage) shiftSinceCount() (gained float64) {
 
 // usersOf returns the users of a resource, the largest first. The groups of a topic share its reads equally.
 func (o *simulator) usersOf(r *brokerResource) []wait.User {
-	usage, readsByTopic := o.stage.Load.NewUsage(), make([]float64, len(o.stage.Spec.Topics))
+	usage := o.stage.Load.NewUsage()
+	readsByTopic := make([]float64, len(o.stage.Spec.Topics))
 	for _, u := range r.usage.lanes {
 		usage.AddWriter(u.stream, float64(u.lane.rate*u.perWrite))
 		readsByTopic[u.stream.TopicIndex] += float64(u.lane.rate * u.perRead)

@@ -100,7 +100,8 @@ func (buf *Buffer) overlappingStalls() (groups [][]WriteStall) {
 	left := slices.Clone(buf.stalls)
 	for len(left) > 0 {
 		at := left[0]
-		group, rest := []WriteStall{at}, left[:0]
+		group := []WriteStall{at}
+		rest := left[:0]
 		for _, x := range left[1:] {
 			if x.From < at.To && at.From < x.To {
 				group = append(group, x)
@@ -108,7 +109,8 @@ func (buf *Buffer) overlappingStalls() (groups [][]WriteStall) {
 				rest = append(rest, x)
 			}
 		}
-		groups, left = append(groups, group), rest
+		groups = append(groups, group)
+		left = rest
 	}
 	return groups
 }
@@ -207,7 +209,8 @@ func (buf *Buffer) fullPeriodsOf(stalls []WriteStall, loadEnd sim.Time) (all []F
 		if i > 0 && left[i].To == left[i-1].To {
 			continue
 		}
-		end, lastArrival := left[i].To, sim.Time(0)
+		end := left[i].To
+		lastArrival := sim.Time(0)
 		for _, x := range left[i:] {
 			lastArrival = max(lastArrival, min(x.StallsNewRecordsUntil, end, loadEnd))
 		}
@@ -219,7 +222,8 @@ func (buf *Buffer) fullPeriodsOf(stalls []WriteStall, loadEnd sim.Time) (all []F
 		if len(all) > 0 {
 			b.From = max(b.From, all[len(all)-1].To)
 		}
-		all, drops = append(all, b), append(drops, b.drops...)
+		all = append(all, b)
+		drops = append(drops, b.drops...)
 	}
 	return all
 }
@@ -234,7 +238,8 @@ const maxBufferCycles = 64
 func (buf *Buffer) periodsWithoutSpace(
 	stalls []WriteStall, dropped []timespan.Span, lastArrival sim.Time, capacity float64,
 ) []timespan.Span {
-	start, timeout := earliestStallStart(stalls), buf.client.Spec.Config.DeliveryTimeout
+	start := earliestStallStart(stalls)
+	timeout := buf.client.Spec.Config.DeliveryTimeout
 	refused := slices.Clone(dropped)
 	// fillsAt returns when the records that have not expired at the given time filled the buffers.
 	fillsAt := func(end sim.Time) (at sim.Time, isFull bool) {
@@ -261,7 +266,8 @@ func (buf *Buffer) periodsWithoutSpace(
 		}
 		from := start.Add(time.Duration(k) * timeout)
 		if at, isFull := fillsAt(from.Add(timeout)); isFull {
-			admits, length := time.Duration(merged)*at.Sub(from), time.Duration(merged)*timeout
+			admits := time.Duration(merged) * at.Sub(from)
+			length := time.Duration(merged) * timeout
 			refused = append(refused, timespan.Span{From: from.Add(admits), To: from.Add(length)})
 		}
 	}
@@ -274,7 +280,8 @@ func (buf *Buffer) periodsWithoutSpace(
 // dropsDuring returns when the records were offered that are dropped in some periods without space. A record
 // waits up to max.block.ms for space, and holds up the records behind it. The stall ends at the given time.
 func (buf *Buffer) dropsDuring(periods []timespan.Span, lastArrival, end sim.Time) (drops []timespan.Span) {
-	maxBlock, waited := buf.client.Spec.Config.MaxBlock, time.Duration(0)
+	maxBlock := buf.client.Spec.Config.MaxBlock
+	waited := time.Duration(0)
 	if maxBlock == scenario.Forever {
 		return nil
 	}
@@ -303,7 +310,8 @@ func dropPeriodsOf(all []FullPeriod) (periods []timespan.Span) {
 func (buf *Buffer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, period timespan.Span) (space float64) {
 	admitted := timespan.Subtract([]timespan.Span{period}, refused)
 	for i := range stalls {
-		x, records := &stalls[i], 0.0
+		x := &stalls[i]
+		records := 0.0
 		for _, a := range admitted {
 			if from, to := max(a.From, x.From), min(a.To, x.StallsNewRecordsUntil); from < to {
 				records += float64(x.RecordFraction * buf.offeredRecords(from, to))

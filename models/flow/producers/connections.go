@@ -27,7 +27,8 @@ func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction flo
 	if p.Arrivals == scenario.SendAfterAck || spec.PublishesRemotely(p) { // Other code limits these.
 		return false
 	}
-	limit, capacity := maxProducerThroughput(spec, p), maxTopicThroughput(spec, &spec.Topics[p.Topic])
+	limit := maxProducerThroughput(spec, p)
+	capacity := maxTopicThroughput(spec, &spec.Topics[p.Topic])
 	return limit < capacity && fraction*limit < p.Rate.PeakWithoutBursts()*float64(p.RecordSize.Mean)*p.Config.CompressionRatio
 }
 
@@ -147,8 +148,10 @@ type FullRequest struct {
 func FullRequestOf(spec *scenario.Spec, p *scenario.Producer, partitions float64) FullRequest {
 	topic := &spec.Topics[p.Topic]
 	cluster := &spec.Clusters[topic.Cluster]
-	leader, follower := &cluster.Brokers[0], &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
-	h, r := leader.Hardware, FullRequest{BatchBytes: maxBatchBytes(p)}
+	leader := &cluster.Brokers[0]
+	follower := &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
+	h := leader.Hardware
+	r := FullRequest{BatchBytes: maxBatchBytes(p)}
 	if clientrules.ProducerOf(p.Client).OnePartitionPerRequest {
 		partitions = 1
 	}
@@ -161,7 +164,8 @@ func FullRequestOf(spec *scenario.Spec, p *scenario.Producer, partitions float64
 		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(r.Bytes/r.BatchBytes)))
 		rtt := host.RTT(h, follower.Hardware, leader.Rack == follower.Rack).Median
 		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() + float64(perSession*h.CPUPerPartition.Seconds())
-		r.Followers, r.Seconds = topic.ReplicationFactor-1, r.Seconds+2*fetch
+		r.Followers = topic.ReplicationFactor - 1
+		r.Seconds += 2 * fetch
 		r.CopySeconds = float64(r.Bytes) / fetchers / float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication()))
 	}
 	return r

@@ -45,14 +45,16 @@ func (st *Stage) applyCrashes() {
 		if len(crashes) == 0 || st.Spec.Producers[producer].HasOutbox {
 			continue
 		}
-		spec, generated := &st.Spec.Producers[producer], st.producers[producer].GeneratedRate()
+		spec := &st.Spec.Producers[producer]
+		generated := st.producers[producer].GeneratedRate()
 		surviving := generated
 		// The rate of a synchronous producer or of a crashed service already lacks the dead instances.
 		offered := slices.DeleteFunc(slices.Clone(crashes), func(c faults.ProducerCrash) bool { return c.StopsService })
 		if len(offered) > 0 && spec.Arrivals != scenario.SendAfterAck {
 			surviving = generated.WithBursts(downtimeFactors(offered, spec.Instances, generated.End()))
 		}
-		first, running := crashes[0].From.Sub(0), surviving.Integral(sim.Never)
+		first := crashes[0].From.Sub(0)
+		running := surviving.Integral(sim.Never)
 		surviving = surviving.WithBursts(st.recordsInMemoryFactors(producer, crashes))
 		ways := way.Of(way.ProducerDown, generated.Integral(sim.Never)-running, first)
 		ways.Merge(way.Of(st.inMemoryLossWay(spec), running-surviving.Integral(sim.Never), first))
@@ -66,7 +68,8 @@ func (st *Stage) applyCrashes() {
 			if w.ProducerIndex != producer {
 				continue
 			}
-			w.RateCurve, w.Backlog = surviving, nil
+			w.RateCurve = surviving
+			w.Backlog = nil
 			w.crashEffects = &crashEffects{
 				crashes: crashes, first: first, generatedRate: generated, survivingRate: surviving, ways: ways,
 			}
@@ -110,9 +113,11 @@ func downtimeFactors(crashes []faults.ProducerCrash, instances int, end sim.Time
 		changes = append(changes, change{min(c.From, end), n, rerouted}, change{min(c.To, end), -n, -rerouted})
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
-	down, rerouted := 0, 0
+	down := 0
+	rerouted := 0
 	for i, x := range changes[:len(changes)-1] {
-		down, rerouted = down+x.down, rerouted+x.rerouted
+		down += x.down
+		rerouted += x.rerouted
 		unserved := down - rerouted
 		if down == instances {
 			unserved = down
@@ -184,7 +189,8 @@ func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, ra
 	open := make([]timespan.Span, len(c.Instances))
 	for n := range open {
 		age := random.UniformDuration(0, min(spec.CommitEvery, spec.Config.TransactionTimeout, c.From.Sub(0)))
-		open[n].From, meanAge = c.From.Add(-age), meanAge+age/time.Duration(len(open))
+		open[n].From = c.From.Add(-age)
+		meanAge += age / time.Duration(len(open))
 		open[n].To = min(c.To, open[n].From.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
 	}
 	st.Cluster.SetTopicsToTime(c.From)
@@ -225,13 +231,18 @@ func (p *Producer) splitStallsAtCrashes() (ended []WriteStall) {
 			}
 			part := x.RecordFraction * c.RunningFraction
 			lost := x
-			lost.To, lost.StallsNewRecordsUntil = c.From, min(x.StallsNewRecordsUntil, c.From)
-			lost.RecordFraction, lost.topics = part, x.topics.clone()
-			ended, p.WriteStalls[i].RecordFraction = append(ended, lost), x.RecordFraction-part
+			lost.To = c.From
+			lost.StallsNewRecordsUntil = min(x.StallsNewRecordsUntil, c.From)
+			lost.RecordFraction = part
+			lost.topics = x.topics.clone()
+			ended = append(ended, lost)
+			p.WriteStalls[i].RecordFraction = x.RecordFraction - part
 			p.WriteStalls = append(p.WriteStalls, lost)
 			if resumesAt < x.StallsNewRecordsUntil {
 				later := x
-				later.From, later.RecordFraction, later.topics = resumesAt, part, x.topics.clone()
+				later.From = resumesAt
+				later.RecordFraction = part
+				later.topics = x.topics.clone()
 				p.WriteStalls.add(later)
 			}
 		}

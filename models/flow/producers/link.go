@@ -23,11 +23,13 @@ import (
 func (st *Stage) addLinkLimits() {
 	for i := range st.Streams {
 		s := &st.Streams[i]
-		p, cluster := &st.Spec.Producers[s.ProducerIndex], st.Spec.Topics[s.TopicIndex].Cluster
+		p := &st.Spec.Producers[s.ProducerIndex]
+		cluster := st.Spec.Topics[s.TopicIndex].Cluster
 		if s.ForwardingGroupIndex != setup.NoIndex || st.Spec.RoundTripTime(p.Location, cluster) == 0 {
 			continue
 		}
-		offset, window := 0.0, min(p.Location.Buffers.Send, st.Spec.Clusters[cluster].SocketBuffers.Receive)
+		offset := 0.0
+		window := min(p.Location.Buffers.Send, st.Spec.Clusters[cluster].SocketBuffers.Receive)
 		for _, l := range st.sharesByLeader(s) {
 			bytes, _ := st.Spec.ProducerConnectionThroughput(p, p.Location, cluster, l.partitions*len(p.TopicIndexes()))
 			cause := breakdown.CauseOf(st.LinkLimitEvent(p.Location, cluster, bytes, window))
@@ -44,7 +46,8 @@ func (st *Stage) addLinkLimits() {
 
 // WriteDelaysOf divides the records of a stream by the round-trip time to their topic.
 func (st *Stage) WriteDelaysOf(s *recordstream.Stream) []LinkDelay {
-	total, remote := s.RecordsBetween(0, s.RateCurve().End()), 0.0
+	total := s.RecordsBetween(0, s.RateCurve().End())
+	remote := 0.0
 	for _, x := range st.periodsAtLocation(&st.Spec.Producers[s.ProducerIndex]) {
 		remote += s.RecordsBetween(min(x.From, s.RateCurve().End()), min(x.To, s.RateCurve().End()))
 	}
@@ -62,7 +65,8 @@ func (st *Stage) sharesByLeader(s *recordstream.Stream) []leaderShare {
 	shares := make([]leaderShare, st.Cluster.BrokerCount())
 	for n := range s.PartitionCount() {
 		l := &shares[st.Cluster.ReplicasOf(s.TopicIndex, n)[0]-1]
-		l.partitions, l.recordFraction = l.partitions+1, l.recordFraction+s.RecordFractionOfPartition(n)
+		l.partitions++
+		l.recordFraction += s.RecordFractionOfPartition(n)
 	}
 	return slices.DeleteFunc(shares, func(l leaderShare) bool { return l.partitions == 0 })
 }

@@ -61,7 +61,8 @@ func (st *Stage) relayOutboxes() {
 // holdDuringCrashes holds the records of each instance that is down, including those that it had not sent or
 // committed. The running instances take over from one that is down with its zone.
 func (r *relay) holdDuringCrashes() {
-	crashes, instances := r.Faults.CrashesOf(r.index), float64(r.spec.Instances)
+	crashes := r.Faults.CrashesOf(r.index)
+	instances := float64(r.spec.Instances)
 	random := rng.New(r.Seed, "producer/"+r.spec.Name, "crashes")
 	cause := breakdown.CauseOf(wait.RelayDown)
 	for i := range crashes {
@@ -73,7 +74,8 @@ func (r *relay) holdDuringCrashes() {
 		held := timespan.Span{From: max(0, c.From.Add(-age)), To: c.To}
 		if until := firstRestart(crashes, c.From, r.spec.Instances); until > c.From {
 			all := timespan.Span{From: held.From, To: until}
-			r.holds, r.causes = append(r.holds, outbox.Hold{Span: all, End: 1}), append(r.causes, breakdown.Stall{Span: all, Cause: cause})
+			r.holds = append(r.holds, outbox.Hold{Span: all, End: 1})
+			r.causes = append(r.causes, breakdown.Stall{Span: all, Cause: cause})
 		}
 		if c.IsWithZone {
 			continue
@@ -87,10 +89,12 @@ func (r *relay) holdDuringCrashes() {
 
 // firstRestart returns the first time from at on at which any instance runs.
 func firstRestart(crashes []faults.ProducerCrash, at sim.Time, instances int) sim.Time {
-	down, first := 0, sim.Never
+	down := 0
+	first := sim.Never
 	for _, c := range crashes {
 		if c.Contains(at) {
-			down, first = down+len(c.Instances), min(first, c.To)
+			down += len(c.Instances)
+			first = min(first, c.To)
 		}
 	}
 	if down < instances {
@@ -113,8 +117,11 @@ func (r *relay) holdUntilSwitches() {
 
 // holdStalledRecords splits the stalls of a stream at the end of one of its active periods, and holds their earlier records.
 func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
-	s, held, records := &r.Streams[stream], timespan.Span{From: active.To, To: active.To}, 0.0
-	outage, stalledFraction := clusterOutage{active, stream}, 0.0
+	s := &r.Streams[stream]
+	held := timespan.Span{From: active.To, To: active.To}
+	records := 0.0
+	outage := clusterOutage{active, stream}
+	stalledFraction := 0.0
 	for k, x := range r.Effects.WriteStalls() {
 		if x.StreamIndex != stream || x.From >= active.To || x.To <= active.To {
 			continue
@@ -124,7 +131,8 @@ func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
 		r.Effects.ReplaceWriteStall(k, before)
 		r.Effects.AddWriteStall(after)
 		from := max(x.From, active.From)
-		outage.From, stalledFraction = max(outage.From, from), stalledFraction+x.RecordFraction
+		outage.From = max(outage.From, from)
+		stalledFraction += x.RecordFraction
 		records += float64(x.RecordFraction * s.SentRecords(from, max(from, before.StallsNewRecordsUntil)))
 		held.From, r.causes = min(held.From, from), append(r.causes, breakdown.Stall{Span: before.Span, Cause: x.Cause})
 	}
@@ -154,7 +162,8 @@ func (r *relay) sentRecords(from, to sim.Time) (records float64) {
 // beside the records of other producers. The slowest topic and partition set the pace, because all share the buffer.
 func (r *relay) maxRates(step timespan.Span) (sent, accepted float64) {
 	size := float64(recordstream.CompressedSize(r.spec, &r.spec.Config))
-	sent, accepted = maxProducerThroughput(r.Spec, r.spec)/size, math.Inf(1)
+	sent = maxProducerThroughput(r.Spec, r.spec) / size
+	accepted = math.Inf(1)
 	for _, i := range r.streams {
 		s := &r.Streams[i]
 		if !s.IsActiveAt(step.From) {
@@ -177,7 +186,8 @@ func (r *relay) maxRates(step timespan.Span) (sent, accepted float64) {
 func (r *relay) spareWriteCapacity(topic *scenario.Topic, at sim.Time) float64 {
 	spare := maxTopicThroughput(r.Spec, topic)
 	for i := range r.Streams {
-		s, t := &r.Streams[i], &r.Spec.Topics[r.Streams[i].TopicIndex]
+		s := &r.Streams[i]
+		t := &r.Spec.Topics[r.Streams[i].TopicIndex]
 		if t.Cluster == topic.Cluster && !s.IsWrittenBy(r.index) {
 			spare -= s.RateAt(at) * float64(s.MeanRecordBytes) * float64(t.ReplicationFactor) / float64(topic.ReplicationFactor)
 		}
@@ -211,7 +221,8 @@ func (r *relay) sendStoredRecords() {
 		s := &r.Streams[i]
 		delay := r.delayOf(s, steps)
 		outcome.Latency.Merge(&delay.Latency)
-		outcome.Delays, outcome.DelayedRecords = append(outcome.Delays, delay), outcome.DelayedRecords+delay.DelayedRecords
+		outcome.Delays = append(outcome.Delays, delay)
+		outcome.DelayedRecords += delay.DelayedRecords
 		s.SetAcceptedRate(curve, combineDelays(delay, s.Delay()))
 	}
 	r.updateForwardedRates()
@@ -234,7 +245,8 @@ func (r *relay) setRateOfClients(sent *workload.Curve) *sendqueue.Outcome {
 		if client == r.index {
 			own.OfferedRate = w.GeneratedRate()
 		}
-		w.RateCurve, w.Backlog = sent, own
+		w.RateCurve = sent
+		w.Backlog = own
 	}
 	return r.producers[r.index].Backlog
 }

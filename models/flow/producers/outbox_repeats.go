@@ -40,7 +40,8 @@ func (r *relay) countRepeatedRecords() {
 		inFlight = 0
 	}
 	for n := range r.spec.Instances {
-		timer, crashes := workload.NewCheckpointTimer(r.spec, n, r.Seed), r.crashesOfInstance(n)
+		timer := workload.NewCheckpointTimer(r.spec, n, r.Seed)
+		crashes := r.crashesOfInstance(n)
 		rewinds := append(r.rewindsAfterCrashes(crashes), r.rewindsAfterOutages(crashes)...)
 		slices.SortStableFunc(rewinds, func(a, b rewind) int { return cmp.Compare(a.at, b.at) })
 		for _, x := range rewinds {

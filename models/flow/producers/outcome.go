@@ -131,9 +131,12 @@ type BufferSample struct {
 
 // SampleBuffers estimates the buffers from the producer's stalls and backlog, at times in ascending order.
 func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
-	p, samples := o.producer, make([]BufferSample, len(times))
-	capacity, drops := p.Buffer().capacity(0), timespan.Union(slices.Clone(p.dropPeriods))
-	queued, before := 0.0, sim.Time(0)
+	p := o.producer
+	samples := make([]BufferSample, len(times))
+	capacity := p.Buffer().capacity(0)
+	drops := timespan.Union(slices.Clone(p.dropPeriods))
+	queued := 0.0
+	before := sim.Time(0)
 	for i, now := range times {
 		oldest := max(0, now-sim.Time(p.Spec.Config.DeliveryTimeout)) // Older records have expired.
 		growth := p.unacceptedRecords(now) - p.unacceptedRecords(before)
@@ -143,7 +146,8 @@ func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
 		}
 		queued = max(0, queued+growth-overflow)
 		if growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
-			queued, overflow = 0, 0
+			queued = 0
+			overflow = 0
 		}
 		stalled, expired := p.stalledRecords(before, now)
 		dropped := 0.0

@@ -46,7 +46,8 @@ func (st *Stage) rejectOversizedRecords() {
 			s.CopyRejections(&st.Streams[s.SourceStreamIndex])
 			continue
 		}
-		p, from := &st.Spec.Producers[s.ProducerIndex], sim.Time(0)
+		p := &st.Spec.Producers[s.ProducerIndex]
+		from := sim.Time(0)
 		changes := st.Cluster.Topics().ChangesOf(scenario.ConfigChange, s.TopicIndex)
 		for _, next := range append(changes, topology.TopicPeriod{From: sim.Never}) {
 			reported, total := OversizedFractions(p, p.RecordSize, st.TopicAt(s.TopicIndex, from))
@@ -80,7 +81,8 @@ func (st *Stage) countOversizedRecords() {
 		if len(w.oversizedStreams) == 0 {
 			continue
 		}
-		r, random := &w.recordCounts, rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
+		r := &w.recordCounts
+		random := rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
 		// Records that a stall or a backlog has lost or still holds are already counted.
 		generated := rounding.ToInt(w.generatedRecords(0, w.RateCurve.End()))
 		open := float64(generated - r.LostToFullBuffer - r.LostExpired - r.InFlightAtEnd)

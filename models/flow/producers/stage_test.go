@@ -60,7 +60,8 @@ func TestStalledRecordsExpireAfterDeliveryTimeout(t *testing.T) {
 	st := newStage(t)
 	st.Effects.AddWriteStall(flowtest.WriteStall(0, 0.25, flowtest.Seconds(600, 900)))
 	st.Effects.AddWriteStall(flowtest.WriteStall(0, 1, flowtest.Seconds(1200, 1300))) // shorter than the timeout
-	got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostExpired: 25 * (300 - 120)})
+	got := counts(t, st)
+	want := (tally.RecordCounts{Generated: 360_000, LostExpired: 25 * (300 - 120)})
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -80,7 +81,8 @@ func TestDroppedRecordsNeverReachTheTopic(t *testing.T) {
 func TestCrashedProducerLosesTheRecordsOfItsDowntime(t *testing.T) {
 	t.Parallel()
 	st := newStage(t, "faults", "[{at: 10 min, kind: producer_crash, target: producer p, duration: 100 s}]")
-	got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000, LostToClientCrash: 100 * 100})
+	got := counts(t, st)
+	want := (tally.RecordCounts{Generated: 360_000, LostToClientCrash: 100 * 100})
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -90,7 +92,8 @@ func TestCrashedProducerLosesTheRecordsOfItsDowntime(t *testing.T) {
 // records of one step of the send queue, which is at most 2.5 s in a run of one hour.
 func TestWriteLimitDelaysRecords(t *testing.T) {
 	t.Parallel()
-	st, limited := newStage(t), flowtest.Seconds(600, 700)
+	st := newStage(t)
+	limited := flowtest.Seconds(600, 700)
 	st.Effects.AddWriteLimit(sendqueue.Limit{Span: limited, RecordFraction: 1, MaxRecordsPerSecond: 50})
 	if got, want := counts(t, st), (tally.RecordCounts{Generated: 360_000}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
@@ -103,9 +106,11 @@ func TestWriteLimitDelaysRecords(t *testing.T) {
 // Half of 100 records/s fill 2,000 places in 40 s. The time is searched to a millisecond.
 func TestFullBufferStopsAllAcknowledgements(t *testing.T) {
 	t.Parallel()
-	st, stall := newStage(t), flowtest.WriteStall(0, 0.5, flowtest.Seconds(600, 700))
+	st := newStage(t)
+	stall := flowtest.WriteStall(0, 0.5, flowtest.Seconds(600, 700))
 	spec := st.Spec.Producers[0]
-	spec.Config.BufferRecords, spec.Config.MaxBlock = 2000, 0
+	spec.Config.BufferRecords = 2000
+	spec.Config.MaxBlock = 0
 	var stalls WriteStalls
 	stalls.Add(&stall, 1)
 	got := NewBuffer(&spec, st.Streams[0].RateCurve(), stalls).PeriodsWithoutAcks(sim.Time(time.Hour))

@@ -50,7 +50,9 @@ func (x WriteStall) Timeout(c *scenario.ProducerConfig) time.Duration {
 
 // clampTo returns the part of the stall before end.
 func (x WriteStall) clampTo(end sim.Time) WriteStall {
-	x.From, x.To, x.StallsNewRecordsUntil = min(x.From, end), min(x.To, end), min(x.StallsNewRecordsUntil, end)
+	x.From = min(x.From, end)
+	x.To = min(x.To, end)
+	x.StallsNewRecordsUntil = min(x.StallsNewRecordsUntil, end)
 	return x
 }
 
@@ -73,7 +75,8 @@ func (x *WriteStall) merge(other *WriteStall) {
 		}
 		m.weights[k].weight += added * t.weight / other.topics.totalWeight
 	}
-	m.totalWeight, x.RecordFraction = m.totalWeight+added, x.RecordFraction+other.RecordFraction
+	m.totalWeight += added
+	x.RecordFraction += other.RecordFraction
 }
 
 // WriteStalls holds the stalls of one writer. Stalls of different partitions with identical times are merged.
@@ -109,7 +112,8 @@ func (st *Stage) stallsByClient() []WriteStalls {
 	for i := range st.Effects.WriteStalls() {
 		x := &st.Effects.WriteStalls()[i]
 		s := &st.Streams[x.StreamIndex]
-		stall, own := newWriteStall(x, s.FractionOfProducerRate), &all[s.ProducerClientIndex]
+		stall := newWriteStall(x, s.FractionOfProducerRate)
+		own := &all[s.ProducerClientIndex]
 		stall.batches = st.stalledBatchesOf(x)
 		if !s.IsRerouted {
 			stall.topics = topicMixOf(st.Scenario, s)
@@ -118,7 +122,9 @@ func (st *Stage) stallsByClient() []WriteStalls {
 		}
 		// Stall only the records sent while the producer was routed to this topic.
 		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, s.ActivePeriods) {
-			stall.From, stall.StallsNewRecordsUntil, stall.topics = y.From, y.To, topicMixOf(st.Scenario, s)
+			stall.From = y.From
+			stall.StallsNewRecordsUntil = y.To
+			stall.topics = topicMixOf(st.Scenario, s)
 			own.add(stall)
 		}
 	}
@@ -157,7 +163,8 @@ func (st *Stage) recordReroutedStalls() {
 // the switch, because the group does not follow the producer.
 func (st *Stage) recordReroutedForwardingStalls(group int) {
 	for _, x := range st.Effects.ForwardingStallsOf(group) {
-		s, stall := &st.Streams[x.StreamIndex], st.MeasuredPartOf(x.Span)
+		s := &st.Streams[x.StreamIndex]
+		stall := st.MeasuredPartOf(x.Span)
 		// The unacknowledged records from just before the stall wait too.
 		joining := timespan.Span{From: stall.From.Add(-setup.MetadataRefreshDelay), To: x.To}
 		if active := timespan.Intersect([]timespan.Span{joining}, s.ActivePeriods); s.IsRerouted && len(active) > 0 {

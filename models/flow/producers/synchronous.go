@@ -124,7 +124,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 		if st.Spec.Producers[i].Arrivals != scenario.SendAfterAck {
 			continue
 		}
-		in, w := newSynchronousInput(st.Scenario, i), &st.producers[i]
+		in := newSynchronousInput(st.Scenario, i)
+		w := &st.producers[i]
 		if in.latency, in.latencyWaits, err = st.Sampler.SynchronousLatency(st.Ctx, i, st.ProducerIndexInTopic(i)); err != nil {
 			return nil, err
 		}
@@ -136,7 +137,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 		}
 		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
 		in.stalls, in.limits = st.takeStallsOf(i), st.takeLimitsOf(i)
-		in.crashes, in.degradedLatencies = st.Faults.CrashesOf(i), st.degradedLatenciesOf(i)
+		in.crashes = st.Faults.CrashesOf(i)
+		in.degradedLatencies = st.degradedLatenciesOf(i)
 		if e := w.crashEffects; e != nil {
 			in.unsentRecords = e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never)
 		}
@@ -148,7 +150,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 // runSynchronousProducer simulates a producer and stores its rate and outcome.
 func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProducer {
 	sp := &synchronousProducer{synchronousInput: *in}
-	sp.stalls, sp.outcome.CrashedRecords = slices.Clone(in.stalls), in.unsentRecords
+	sp.stalls = slices.Clone(in.stalls)
+	sp.outcome.CrashedRecords = in.unsentRecords
 	for i := range sp.stalls {
 		sp.stalls[i].waiting = nil
 	}
@@ -157,7 +160,8 @@ func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProduc
 	sp.finish(last)
 	st.setProducerRateInRun(in.index, curve)
 	w := &st.producers[in.index]
-	w.Backlog, w.synchronous = &sp.outcome, sp
+	w.Backlog = &sp.outcome
+	w.synchronous = sp
 	if w.crashEffects != nil {
 		w.crashEffects = &crashEffects{first: w.crashEffects.first, generatedRate: curve, survivingRate: curve}
 	}
@@ -168,7 +172,9 @@ func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProduc
 // latencies count by their rates.
 func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
 	for k := range st.Degradation.Periods() {
-		x, share, rate := &st.Degradation.Periods()[k], 0.0, 0.0
+		x := &st.Degradation.Periods()[k]
+		share := 0.0
+		rate := 0.0
 		for w, i := range x.StreamIndexesByWriter {
 			if latency := &x.AtPeakLoad.Writers[w].Latency; st.Streams[i].IsWrittenBy(producer) && latency.Count() > 0 {
 				share = share + x.StreamSharesByWriter[w]
@@ -266,9 +272,12 @@ func (sp *synchronousProducer) recordsPerPartitionChoice() float64 {
 // releaseInstances resumes the instances whose stall has ended or whose record expires. An instance
 // that keeps its partition blocks again with its next record.
 func (sp *synchronousProducer) releaseInstances(step timespan.Span) {
-	middle, stays := step.From+(step.To-step.From)/2, 1-1/sp.recordsPerPartitionChoice()
+	middle := step.From + (step.To-step.From)/2
+	stays := 1 - 1/sp.recordsPerPartitionChoice()
 	for i := range sp.stalls {
-		x, choosing := &sp.stalls[i], 0.0 // instances that are about to send a record to the stalled partitions
+		// instances that are about to send a record to the stalled partitions
+		x := &sp.stalls[i]
+		choosing := 0.0
 		for len(x.waiting) > 0 && (x.To <= step.From || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
 			choosing += sp.endWait(x, x.waiting[0], min(x.To, middle))
 			x.waiting = x.waiting[1:]
@@ -278,7 +287,8 @@ func (sp *synchronousProducer) releaseInstances(step timespan.Span) {
 		}
 		if again := min(stays*choosing, sp.dueRecords); again > 0 && step.From < x.StallsNewRecordsUntil {
 			sp.block(x, step.From, again)
-			sp.dueRecords, sp.resentRecords = sp.dueRecords-again, sp.resentRecords+again
+			sp.dueRecords -= again
+			sp.resentRecords += again
 		}
 	}
 }
@@ -299,7 +309,8 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 		if sp.dueRecords >= 1 {
 			// An instance that is behind always holds a record, which is unsent during linger.ms. unsentRecords
 			// covers only the regular rate.
-			active, linger := float64(sp.spec.Instances)-sp.blockedInstances, sp.spec.Config.Linger.Seconds()
+			active := float64(sp.spec.Instances) - sp.blockedInstances
+			linger := sp.spec.Config.Linger.Seconds()
 			extraRate := max(0, 1/max(sp.secondsPerRecord, linger)-float64(sp.demand.Rate(now-1))/float64(sp.spec.Instances))
 			sp.outcome.CrashedRecords += float64(active * c.RunningFraction * linger * extraRate)
 		}
@@ -308,7 +319,8 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 			for n := range sp.stalls[k].waiting {
 				w := &sp.stalls[k].waiting[n]
 				lost := float64(w.count * c.RunningFraction)
-				w.count, sp.blockedInstances = w.count-lost, sp.blockedInstances-lost
+				w.count -= lost
+				sp.blockedInstances -= lost
 				sp.outcome.CrashedRecords = sp.outcome.CrashedRecords + lost
 			}
 		}
@@ -318,12 +330,14 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 // unblock resumes instances, which then owe their share of the records that were not generated.
 func (sp *synchronousProducer) unblock(instances float64) {
 	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, backlog.Epsilon)
-	sp.dueRecords, sp.blockedRecords = sp.dueRecords+due, sp.blockedRecords-due
+	sp.dueRecords += due
+	sp.blockedRecords -= due
 	sp.blockedInstances = max(0, sp.blockedInstances-instances)
 }
 
 func (sp *synchronousProducer) block(x *blockingStall, at sim.Time, instances float64) {
-	x.waiting, sp.blockedInstances = append(x.waiting, waitingInstances{at, instances}), sp.blockedInstances+instances
+	x.waiting = append(x.waiting, waitingInstances{at, instances})
+	sp.blockedInstances += instances
 }
 
 // endWait resumes instances at the given time, and returns the number of their records that expired.
@@ -349,27 +363,33 @@ func (sp *synchronousProducer) endWait(x *blockingStall, w waitingInstances, at 
 // runStep generates the records of one step. Each choice of a partition blocks an instance with the
 // probability that the partition is stalled, so the number of active instances falls exponentially.
 func (sp *synchronousProducer) runStep(step timespan.Span) {
-	seconds, instances := step.To.Sub(step.From).Seconds(), float64(sp.spec.Instances)
+	seconds := step.To.Sub(step.From).Seconds()
+	instances := float64(sp.spec.Instances)
 	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances), sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
 	latency := sp.secondsPerRecord
 	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.Contains(step.From) })
 	if degraded >= 0 {
 		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
 	}
-	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/latency
+	wanted := sp.dueRecords + demand*active/instances
+	fullSpeed := active * seconds / latency
 	allowed, limit := sp.maxAcceptedRecords(step, sp.quota.BeginStep(step))
 	records := min(wanted, fullSpeed, allowed)
 	busy := &sp.slowedDown
 	// Their latency comes from the baseline or the degraded cluster.
 	if records == wanted || step.From < sp.warmupEnd || degraded >= 0 {
-		busy, limit = new(busyInstances), nil
+		busy = new(busyInstances)
+		limit = nil
 	} else if records == fullSpeed {
-		busy, limit = &sp.atFullSpeed, nil
+		busy = &sp.atFullSpeed
+		limit = nil
 	}
 	busy.addStep(step, limit)
 	activeShare := sp.blockInstances(step, active, records)
-	records, active = records*activeShare, active*activeShare
-	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
+	records = records * activeShare
+	active = active * activeShare
+	busy.records += records
+	busy.instanceSeconds += float64(active * seconds)
 	sp.dueRecords = max(0, sp.dueRecords+demand*active/instances-records)
 	sp.blockedRecords = sp.blockedRecords + float64(demand*(1-active/instances))
 	if sp.quota.EndStep(step, records) {
@@ -382,15 +402,18 @@ func (sp *synchronousProducer) runStep(step timespan.Span) {
 // maxAcceptedRecords returns the most records that the brokers accept in a step, given those that the quota allows.
 // It also returns the cause of the tightest limit.
 func (sp *synchronousProducer) maxAcceptedRecords(step timespan.Span, allowed float64) (float64, *breakdown.Cause) {
-	records, cause := allowed, sp.throttled
+	records := allowed
+	cause := sp.throttled
 	for _, rate := range sp.acceptedRates {
 		if n := rate.Integral(step.To) - rate.Integral(step.From); n < records {
-			records, cause = n, rate.cause
+			records = n
+			cause = rate.cause
 		}
 	}
 	for _, l := range sp.limits {
 		if n := l.MaxRecordsPerSecond * step.To.Sub(step.From).Seconds(); l.Contains(step.From) && n < records {
-			records, cause = n, l.Cause
+			records = n
+			cause = l.Cause
 		}
 	}
 	return records, cause
@@ -437,7 +460,8 @@ func (sp *synchronousProducer) finish(runEnd sim.Time) {
 			}
 		}
 	}
-	o.ExpiredRecords, o.QueuedRecords = math.Round(o.ExpiredRecords), math.Round(o.QueuedRecords)
+	o.ExpiredRecords = math.Round(o.ExpiredRecords)
+	o.QueuedRecords = math.Round(o.QueuedRecords)
 	for _, b := range []*busyInstances{&sp.atFullSpeed, &sp.slowedDown} {
 		if b.records >= 1 {
 			o.Latency.MergeScaled(sp.latency, b.latencyFactor(sp.secondsPerRecord), b.records)

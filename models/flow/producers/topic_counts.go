@@ -51,7 +51,8 @@ func topicMixOf(p *setup.Scenario, s *recordstream.Stream) topicMix {
 // get acknowledged, among its topics.
 func (p *Producer) clientCountsByTopic() []tally.TopicRecords {
 	counts := make([]tally.TopicRecords, len(p.Spec.TopicIndexes()))
-	topics, total := float64(len(counts)), &p.recordCounts
+	topics := float64(len(counts))
+	total := &p.recordCounts
 	var sum sendqueue.TopicOutcome
 	for k := range counts {
 		sum.AddScaled(*p.outcomesOfTopic(k), 1)
@@ -60,7 +61,8 @@ func (p *Producer) clientCountsByTopic() []tally.TopicRecords {
 		return rounding.DivideByWeight(records, p.outcomesByTopic, weightOf)
 	}
 	// A full buffer and a dead instance affect all topics alike.
-	lostToCrashes, crashWays := p.recordsLostToCrashes(), p.crashWays()
+	lostToCrashes := p.recordsLostToCrashes()
+	crashWays := p.crashWays()
 	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
 	evenly := func(*sendqueue.TopicOutcome) float64 { return 1 }
@@ -79,7 +81,8 @@ func (p *Producer) clientCountsByTopic() []tally.TopicRecords {
 		}
 		oversized := p.oversizedWaysByTopic[k]
 		ways := &counts[k].Ways
-		ways.LostToFullBuffer, ways.LostToClientCrash = p.droppedWays, crashWays
+		ways.LostToFullBuffer = p.droppedWays
+		ways.LostToClientCrash = crashWays
 		ways.LostExpired = p.expiredWays.ScaledTo(float64(expired[k]) - oversized.Total())
 		ways.LostExpired.Merge(oversized)
 	}

@@ -50,7 +50,9 @@ func (st *Stage) computeOutcomes() {
 func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
 	buf := p.Buffer()
 	for _, stalls := range buf.overlappingStalls() {
-		drops, lost, left := dropPeriodsOf(buf.fullPeriodsOf(stalls, loadEnd)), 0.0, 0.0
+		drops := dropPeriodsOf(buf.fullPeriodsOf(stalls, loadEnd))
+		lost := 0.0
+		left := 0.0
 		p.dropPeriods = append(p.dropPeriods, drops...)
 		for _, x := range stalls {
 			endless := x.To > last
@@ -107,7 +109,8 @@ func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 
 	if x.kind == effects.WaitsForCommit || limit == scenario.Forever || x.To.Sub(x.From) <= limit {
 		return 0
 	}
-	records, cutoff := 0.0, batching.ExpiryCutoff(p.Spec, x.Span, x.batches.recordGap)
+	records := 0.0
+	cutoff := batching.ExpiryCutoff(p.Spec, x.Span, x.batches.recordGap)
 	for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(x.StallsNewRecordsUntil, cutoff)}}, drops) {
 		if len(drops) > 0 && admitted.From > drops[0].From { // These records wait for space before their timeout starts.
 			admitted.To = min(admitted.To, cutoff.Add(-p.Spec.Config.MaxBlock))
@@ -151,12 +154,15 @@ func (p *Producer) addBacklogEffects() {
 // droppedRecords returns how many records a producer client drops because its buffer is full, and notes
 // their way.
 func (st *Stage) droppedRecords(client int) int64 {
-	w, sum := &st.producers[client], int64(0)
+	w := &st.producers[client]
+	sum := int64(0)
 	for _, h := range w.dropPeriods {
-		n, moved := 0.0, false
+		n := 0.0
+		moved := false
 		for i := range st.Streams {
 			if s := &st.Streams[i]; s.ProducerClientIndex == client {
-				n, moved = n+s.FractionOfProducerRate*s.OfferedRecords(h.From, h.To), moved || s.IsRerouted
+				n += s.FractionOfProducerRate * s.OfferedRecords(h.From, h.To)
+				moved = moved || s.IsRerouted
 			}
 		}
 		if !moved {

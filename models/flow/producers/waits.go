@@ -104,7 +104,8 @@ func (sp *synchronousProducer) explainBusyInstances(to LatencyWaits, b *busyInst
 	for i := 0; len(b.limited.Parts) > 0 && i < len(sample); i++ {
 		o := &sample[i]
 		excess := o.Parts.Total() * (b.latencyFactor(sp.secondsPerRecord) - 1)
-		o.Parts, o.Origin = slices.Clone(o.Parts), b.limited.Origin
+		o.Parts = slices.Clone(o.Parts)
+		o.Origin = b.limited.Origin
 		o.Parts.AddAll(b.limited.Parts, excess/b.limited.Parts.Total())
 	}
 	to.AddSample(sample, b.records, b.period, to.origin)
@@ -116,6 +117,7 @@ func (b *busyInstances) addStep(step timespan.Span, limit *breakdown.Cause) {
 		b.period.From = step.From
 	}
 	o := limit.Explain(step, b.limited.Origin)
-	b.period.To, b.limited.Origin = step.To, o.Origin
+	b.period.To = step.To
+	b.limited.Origin = o.Origin
 	b.limited.Parts.AddAll(o.Parts, 1)
 }

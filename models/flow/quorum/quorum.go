@@ -48,7 +48,8 @@ type Input struct {
 
 // Simulate runs Kafka's quorum state machine through the outages, and returns which controller is active when.
 func Simulate(in *Input) History {
-	c, outages := in.Cluster, slices.Clone(in.Outages)
+	c := in.Cluster
+	outages := slices.Clone(in.Outages)
 	times := slices.Clone(in.NetworkChanges)
 	for i := range outages {
 		// A controller votes halfway through its startup (votingStartupFraction in models/batch).
@@ -98,7 +99,8 @@ type simulation struct {
 }
 
 func newSimulation(c *scenario.Cluster, seed uint64, clusterIndex int) *simulation {
-	first, voters := batch.FirstActiveVoterIndex(c, seed), make([]kafka.BrokerID, c.VoterCount())
+	first := batch.FirstActiveVoterIndex(c, seed)
+	voters := make([]kafka.BrokerID, c.VoterCount())
 	for i := range voters {
 		voters[i] = kafka.BrokerID((first + i) % len(voters))
 	}

@@ -20,18 +20,21 @@ func newTestRegistry(rates ...unit.Rate) *Registry {
 		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 1)}},
 		Producers: make([]scenario.Producer, len(rates)),
 	}
-	spec.Clusters[0].Config.QuotaWindows, spec.Clusters[0].Config.QuotaWindow = 11, time.Second
+	spec.Clusters[0].Config.QuotaWindows = 11
+	spec.Clusters[0].Config.QuotaWindow = time.Second
 	var streams []recordstream.Stream
 	var clients []Producer
 	for i, rate := range rates {
 		p := &spec.Producers[i]
-		p.RecordSize.Mean, p.Config.CompressionRatio = 1000, 1
+		p.RecordSize.Mean = 1000
+		p.Config.CompressionRatio = 1
 		p.Config.Quota = scenario.Quota{Of: "team", Produce: 1e6}
 		var curve recordstream.CurveBuilder
 		curve.Add(timespan.Span{To: sim.Time(spec.Duration)}, float64(rate)*spec.Duration.Seconds())
 		s := recordstream.New(spec, i, 0, 1, curve.Curve(), nil)
 		s.ProducerClientIndex = i
-		streams, clients = append(streams, s), append(clients, Producer{Spec: p})
+		streams = append(streams, s)
+		clients = append(clients, Producer{Spec: p})
 	}
 	return NewRegistry(spec, streams, clients)
 }

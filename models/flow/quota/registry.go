@@ -68,7 +68,8 @@ type sharedQuota struct {
 }
 
 func (r *Registry) indexUsagesByQuota(usages [][]usage) map[quotaKey]sharedQuota {
-	all, shared := slices.Concat(usages...), map[quotaKey]sharedQuota{}
+	all := slices.Concat(usages...)
+	shared := map[quotaKey]sharedQuota{}
 	for _, c := range all {
 		shared[c.key] = sharedQuota{usages: append(shared[c.key].usages, c)}
 	}
@@ -95,9 +96,12 @@ func (r *Registry) quotaSecondsUsed(usages []usage, x timespan.Span) (seconds fl
 // the clients together exceed the quota, and ends when their backlog is cleared.
 func (r *Registry) saturatedPeriods(usages []usage) []timespan.Span {
 	last := sim.Time(r.spec.Duration).Add(r.spec.Drain)
-	all, backlogSeconds, step := []timespan.Span{}, 0.0, max(time.Second, r.spec.Duration/(24*60*6))
+	all := []timespan.Span{}
+	backlogSeconds := 0.0
+	step := max(time.Second, r.spec.Duration/(24*60*6))
 	for at := sim.Time(0); at < last; at = at.Add(step) {
-		x, before := timespan.Span{From: at, To: at.Add(step)}, backlogSeconds
+		x := timespan.Span{From: at, To: at.Add(step)}
+		before := backlogSeconds
 		backlogSeconds = max(0, backlogSeconds+r.quotaSecondsUsed(usages, x)-step.Seconds())
 		switch {
 		case before > 0:
@@ -126,8 +130,8 @@ func (r *Registry) newAllowance(own []usage) *Allowance {
 				period, 1 - r.quotaSecondsUsed(competitors, period)/period.To.Sub(period.From).Seconds(),
 			}
 		}
-		a.competingUsages, a.saturatedPeriodsByQuota =
-			append(a.competingUsages, competitors), append(a.saturatedPeriodsByQuota, left)
+		a.competingUsages = append(a.competingUsages, competitors)
+		a.saturatedPeriodsByQuota = append(a.saturatedPeriodsByQuota, left)
 	}
 	return a
 }

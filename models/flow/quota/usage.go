@@ -99,12 +99,15 @@ func (r *Registry) newQuotaUsages(
 // the number of the client's partitions per leader. Kafka assigns leaders round-robin, starting at
 // a random broker (StripedReplicaPlacer).
 func (r *Registry) busiestBrokerLoad(h *throttledRequestShape) (bytes float64, partitions int) {
-	led, records := make([]float64, len(r.spec.Clusters[h.cluster].InitialBrokers())), 0.0
+	led := make([]float64, len(r.spec.Clusters[h.cluster].InitialBrokers()))
+	records := 0.0
 	first := map[int]int{} // round-robin position of each topic's first partition
 	for _, i := range h.streamIndexes {
-		s, t := &r.streams[i], &r.spec.Topics[r.streams[i].TopicIndex]
+		s := &r.streams[i]
+		t := &r.spec.Topics[r.streams[i].TopicIndex]
 		if _, seen := first[s.TopicIndex]; !seen {
-			first[s.TopicIndex], partitions = partitions, partitions+t.Partitions
+			first[s.TopicIndex] = partitions
+			partitions += t.Partitions
 		}
 		n := s.FractionOfProducerRate * s.RateCurve().Integral(s.RateCurve().End())
 		records += n
@@ -116,10 +119,13 @@ func (r *Registry) busiestBrokerLoad(h *throttledRequestShape) (bytes float64, p
 			led[leader] += n * s.RecordFractionOfPartition(k) * float64(s.MeanRecordBytes)
 		}
 	}
-	sum, leaders := 0.0, 0
+	sum := 0.0
+	leaders := 0
 	for _, n := range led {
 		if n > 0 {
-			bytes, sum, leaders = max(bytes, n), sum+n, leaders+1
+			bytes = max(bytes, n)
+			sum += n
+			leaders++
 		}
 	}
 	if leaders == 0 {

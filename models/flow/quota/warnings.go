@@ -17,11 +17,14 @@ const requestPercentageQuota = "request_percentage"
 func (r *Registry) Warnings(client string, a *Allowance) (warnings []diag.Warning) {
 	for _, c := range a.usages {
 		cluster := &r.spec.Clusters[c.key.cluster]
-		brokers, peak, requests := float64(len(cluster.InitialBrokers())), 0.0, 0.0
+		brokers := float64(len(cluster.InitialBrokers()))
+		peak := 0.0
+		requests := 0.0
 		for _, i := range c.streamIndexes {
 			s := &r.streams[i]
 			rate := s.PeakRate(0, s.RateCurve().End())
-			peak, requests = peak+rate, requests+r.requestRatePerBroker(s, rate, brokers)
+			peak += rate
+			requests += r.requestRatePerBroker(s, rate, brokers)
 		}
 		hasBrokerFault := classify.Query{Spec: r.spec}.HasFault(classify.StopsBrokers)
 		switch busy := requests * host.RequestThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {

@@ -12,9 +12,11 @@ func (g *Group) SetDisconnected(i int32, isDisconnected bool, sinceCommit time.D
 		m.isDisconnected = isDisconnected && m.Up
 	case isDisconnected:
 		g.PauseMember(i, sinceCommit)
-		m.Paused, m.isDisconnected = false, true
+		m.Paused = false
+		m.isDisconnected = true
 	default:
-		m.Paused, m.isDisconnected = true, false
+		m.Paused = true
+		m.isDisconnected = false
 		g.ResumeMember(i, 0)
 	}
 }

@@ -51,10 +51,12 @@ func (q *eventQueue) schedule(at sim.Time, kind sim.Kind, entity sim.Entity, arg
 // popNext removes the earliest event and advances the clock to its time. If no event is due by
 // until, it advances the clock to until and returns false.
 func (q *eventQueue) popNext(until sim.Time) (sim.Event, bool) {
-	at, from := until+1, -1
+	at := until + 1
+	from := -1
 	for i := range q.headTimes {
 		if q.headTimes[i] < at {
-			at, from = q.headTimes[i], i
+			at = q.headTimes[i]
+			from = i
 		}
 	}
 	if due, ok := q.heap.NextEventTime(); ok && due < at {
@@ -71,7 +73,9 @@ func (q *eventQueue) popNext(until sim.Time) (sim.Event, bool) {
 	if l.hasEvents() {
 		q.headTimes[from] = l.events[l.head].At
 	} else {
-		l.events, l.head, q.headTimes[from] = l.events[:0], 0, sim.Never
+		l.events = l.events[:0]
+		l.head = 0
+		q.headTimes[from] = sim.Never
 	}
 	q.now = at
 	return e, true

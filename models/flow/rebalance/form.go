@@ -29,7 +29,9 @@ func (g *Group) FormGroup(members int) bool {
 	}
 	for g.isClockSuspended = members == 0; !g.isClockSuspended; {
 		if g.now() > sim.Time(maxFormationTime) {
-			g.queue, g.isClockSuspended, g.OwnershipChanges = newEventQueue(), true, nil
+			g.queue = newEventQueue()
+			g.isClockSuspended = true
+			g.OwnershipChanges = nil
 			return false
 		}
 		g.RunUntil(g.now().Add(time.Second))

@@ -155,7 +155,8 @@ func (g *Group) NextDeadline() sim.Time {
 func (g *Group) RunUntil(until sim.Time) {
 	if g.outageEnd > 0 && g.outageEnd <= until {
 		g.advanceTo(max(g.outageEnd, g.now()))
-		g.outageEnd, g.isClockSuspended = 0, false
+		g.outageEnd = 0
+		g.isClockSuspended = false
 	}
 	for len(g.unresponsiveMembers) > 0 && g.unresponsiveMembers[0].sessionEnd <= until {
 		x := g.unresponsiveMembers[0]
@@ -223,7 +224,8 @@ func (g *Group) DisconnectUntil(until sim.Time) {
 			g.applyMemberEffects(i, m.stateMachine.OnRequestFailed(g.queue.now, g.memberEffects[:0]))
 		}
 	}
-	g.outageEnd, g.isClockSuspended = max(g.outageEnd, until), true
+	g.outageEnd = max(g.outageEnd, until)
+	g.isClockSuspended = true
 }
 
 // now returns the current simulation time.
@@ -236,7 +238,10 @@ func (g *Group) StartMember(i int32) {
 		m.RestartPending = m.Leaving
 		return
 	}
-	m.Up, m.Paused, m.Leaving, m.RestartPending = true, false, false, false
+	m.Up = true
+	m.Paused = false
+	m.Leaving = false
+	m.RestartPending = false
 	m.Incarnation++
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	g.migrateIfDue(i)
@@ -251,7 +256,8 @@ func (g *Group) StartMember(i int32) {
 // All members of a generation send their heartbeats together. With the consumer protocol, only the
 // member's own last heartbeat counts.
 func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
-	m, sinceHeartbeat := &g.Members[i].stateMachine, g.queue.now.Sub(g.lastHeartbeat)%g.config.Config.HeartbeatInterval
+	m := &g.Members[i].stateMachine
+	sinceHeartbeat := g.queue.now.Sub(g.lastHeartbeat) % g.config.Config.HeartbeatInterval
 	sinceContact := min(sinceHeartbeat, sinceCommit)
 	config := g.Members[i].config
 	if config.Protocol.IsBrokerAssigned() {
@@ -286,7 +292,8 @@ func (g *Group) CrashMember(i int32, sinceCommit time.Duration) {
 func (g *Group) CloseMember(i int32, remainingPollTime time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Leaving {
 		g.simulateIndividually(i)
-		m.Leaving, m.ClosesAt = true, g.now().Add(remainingPollTime)
+		m.Leaving = true
+		m.ClosesAt = g.now().Add(remainingPollTime)
 		g.queue.scheduleAfter(remainingPollTime, evCloseMember, sim.Entity(i), m.Incarnation)
 	}
 }
@@ -308,7 +315,8 @@ func (g *Group) onMemberLeft(i int32) {
 // endProcess marks a member's process as terminated.
 func (g *Group) endProcess(i int32) {
 	m := &g.Members[i]
-	m.Up, m.isDisconnected = false, false
+	m.Up = false
+	m.isDisconnected = false
 	g.setProcessing(m, false, 0)
 	m.Incarnation++
 	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool { return k == i })
@@ -404,7 +412,8 @@ func (g *Group) onRequest(e *sim.Event) {
 
 // deliverToMember delivers an event to a member's client.
 func (g *Group) deliverToMember(e *sim.Event) {
-	m, i := &g.Members[e.Entity], int32(e.Entity)
+	m := &g.Members[e.Entity]
+	i := int32(e.Entity)
 	incarnation := e.Arg
 	if e.Kind == evResponse {
 		incarnation = g.eventPayloads[e.Arg].incarnation
@@ -425,7 +434,8 @@ func (g *Group) deliverToMember(e *sim.Event) {
 	case evResponse:
 		x := g.takePayload(e.Arg).response
 		if x.Kind == groups.SyncGroup { // Treat a SyncGroup response as a heartbeat, because it starts the heartbeat interval.
-			g.membersHaveLatestGeneration, g.lastHeartbeat = true, e.At
+			g.membersHaveLatestGeneration = true
+			g.lastHeartbeat = e.At
 		}
 		g.applyMemberEffects(i, m.stateMachine.OnResponse(e.At, x, g.memberEffects[:0]))
 	case evCoordinatorFound:

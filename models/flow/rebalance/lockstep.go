@@ -32,10 +32,12 @@ func (g *Group) startMembersInLockstep(members int) {
 	g.StartMember(0)
 	for i := 1; i < members; i++ {
 		m := &g.Members[i]
-		m.Up, m.isRepresented = true, true
+		m.Up = true
+		m.isRepresented = true
 		m.Incarnation++
 	}
-	g.lockstep.representative, g.lockstep.representedCount = 0, members-1
+	g.lockstep.representative = 0
+	g.lockstep.representedCount = members - 1
 }
 
 // mergeLockstepMembers stops the individual simulation of members that are in the same state as the
@@ -63,7 +65,9 @@ func (g *Group) mergeLockstepMembers() {
 		if i == g.lockstep.representative || !g.canRunInLockstep(i) || !m.stateMachine.IsInLockstepWith(&representative.stateMachine) || m.stateMachine.Key() == g.coordinator.Leader() {
 			return false
 		}
-		m.isRepresented, m.assignedPartitions, m.key = true, m.stateMachine.OwnedPartitions(), m.stateMachine.Key()
+		m.isRepresented = true
+		m.assignedPartitions = m.stateMachine.OwnedPartitions()
+		m.key = m.stateMachine.Key()
 		g.coordinator.RemoveWithoutRebalance(m.key)
 		g.lockstep.representedCount++
 		return true
@@ -88,7 +92,8 @@ func (g *Group) simulateIndividually(i int32) {
 		g.promoteToRepresentative(successor)
 		return
 	}
-	m, representative := &g.Members[i], &g.Members[g.lockstep.representative]
+	m := &g.Members[i]
+	representative := &g.Members[g.lockstep.representative]
 	if !m.isRepresented {
 		return
 	}
@@ -96,7 +101,8 @@ func (g *Group) simulateIndividually(i int32) {
 	g.lockstep.representedCount--
 	of := representative.stateMachine.Key()
 	key := g.representedMemberKey(i, of)
-	m.stateMachine, m.rebalanceCommitAt = representative.stateMachine.CloneWithKey(key, m.assignedPartitions), representative.rebalanceCommitAt
+	m.stateMachine = representative.stateMachine.CloneWithKey(key, m.assignedPartitions)
+	m.rebalanceCommitAt = representative.rebalanceCommitAt
 	g.coordinator.CloneMember(of, key, m.assignedPartitions)
 	g.duplicatePendingEvents(g.lockstep.representative, i)
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
@@ -160,11 +166,14 @@ func (g *Group) addRepresentedMembersToList(roster *groups.GroupMemberList) *gro
 			representative = m
 		}
 	}
-	all, rest := g.lockstep.memberListBuffer[:0], roster.Members
+	all := g.lockstep.memberListBuffer[:0]
+	rest := roster.Members
 	for i := range g.Members {
-		m, id := &g.Members[i], groups.MemberID(i)
+		m := &g.Members[i]
+		id := groups.MemberID(i)
 		for len(rest) > 0 && rest[0].Key.Member <= id {
-			all, rest = append(all, rest[0]), rest[1:]
+			all = append(all, rest[0])
+			rest = rest[1:]
 		}
 		if !m.isRepresented {
 			continue
@@ -188,8 +197,11 @@ func (g *Group) detachMembersWithAtypicalAssignment(plan *groups.GroupAssignment
 		return
 	}
 	representative := &g.Members[g.lockstep.representative].stateMachine
-	key, owned := representative.Key(), representative.OwnedPartitions()
-	others, successor, representativeDiverges := g.lockstep.divergingMembers[:0], int32(-1), false
+	key := representative.Key()
+	owned := representative.OwnedPartitions()
+	others := g.lockstep.divergingMembers[:0]
+	successor := int32(-1)
+	representativeDiverges := false
 	for at, k := range plan.Members {
 		i := int32(k.Member)
 		m := &g.Members[i]
@@ -211,7 +223,8 @@ func (g *Group) detachMembersWithAtypicalAssignment(plan *groups.GroupAssignment
 		case !typical:
 			others = append(others, i)
 		default:
-			m.assignedPartitions, successor = after, i
+			m.assignedPartitions = after
+			successor = i
 		}
 	}
 	g.lockstep.divergingMembers = others

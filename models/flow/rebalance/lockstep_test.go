@@ -17,7 +17,8 @@ import (
 // compares their ownership changes. One group simulates identical members through a single
 // representative, and the other simulates every member.
 func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
-	differ, total := 0, 0
+	differ := 0
+	total := 0
 	for _, kind := range clientAndProtocolCombinations() {
 		if strings.Contains(kind, "protocol: consumer") {
 			continue // Skip the consumer protocol, which always simulates every member individually.

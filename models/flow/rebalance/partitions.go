@@ -6,7 +6,8 @@ import "github.com/kafkasim/kafkasim/models/kafka/groups"
 // partitions. The coordinator and the members that start later use the counts at once. Running
 // members use them after RefreshMetadata. The caller must not modify counts afterwards.
 func (g *Group) SetPartitionCounts(counts []groups.PartitionCount) {
-	g.partitionCounts, g.membersHaveLatestGeneration = counts, false
+	g.partitionCounts = counts
+	g.membersHaveLatestGeneration = false
 	g.coordinator.OnTopicMetadata(counts)
 }
 

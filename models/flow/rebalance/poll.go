@@ -33,7 +33,8 @@ func (g *Group) setProcessing(m *Member, isProcessing bool, missesPollAt sim.Tim
 	if m.missesPollAt != 0 {
 		g.overdueMemberCount--
 	}
-	m.isProcessing, m.missesPollAt = isProcessing, missesPollAt
+	m.isProcessing = isProcessing
+	m.missesPollAt = missesPollAt
 	if missesPollAt != 0 {
 		g.overdueMemberCount++
 	}

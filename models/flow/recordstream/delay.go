@@ -99,7 +99,8 @@ func (d *Delay) peaks() (peaks []DelaySample) {
 	for _, x := range d.Samples {
 		n := len(peaks) - 1
 		if n >= 0 && peaks[n].To == x.From && peaks[n].Cause == x.Cause && x.To.Sub(peaks[n].From) <= longest {
-			peaks[n].To, peaks[n].Longest = x.To, max(peaks[n].Longest, x.Longest)
+			peaks[n].To = x.To
+			peaks[n].Longest = max(peaks[n].Longest, x.Longest)
 		} else {
 			peaks = append(peaks, x)
 		}

@@ -18,7 +18,8 @@ func (s *Stream) OversizedRecords(from, to sim.Time) (total, reported float64) {
 	for _, x := range s.oversizedPeriods {
 		if a, b := max(from, x.From), min(to, x.To); a < b {
 			n := s.SentRecords(a, b)
-			total, reported = total+float64(x.fraction*n), reported+float64(x.reportedFraction*n)
+			total += float64(x.fraction * n)
+			reported += float64(x.reportedFraction * n)
 		}
 	}
 	return total, reported

@@ -92,7 +92,8 @@ func (s *Stream) AddPartitions(initial []float64, additions []PartitionAddition)
 	var changes []PartitioningStep // the fractions of these steps are differences
 	before := initial
 	for _, x := range additions {
-		changes, before = append(changes, partitioningChanges(x.DiscoveryTimes, before, x.Fractions)...), x.Fractions
+		changes = append(changes, partitioningChanges(x.DiscoveryTimes, before, x.Fractions)...)
+		before = x.Fractions
 	}
 	sort.SliceStable(changes, func(a, b int) bool { return changes[a].From < changes[b].From })
 	for _, change := range changes {
@@ -101,7 +102,9 @@ func (s *Stream) AddPartitions(initial []float64, additions []PartitionAddition)
 		}
 		h.steps = append(h.steps, change)
 	}
-	s.partitioning, s.recordFractionByPartition, s.partitionCount = h, h.current, len(h.current)
+	s.partitioning = h
+	s.recordFractionByPartition = h.current
+	s.partitionCount = len(h.current)
 	return h
 }
 

@@ -36,9 +36,11 @@ func (x *Steering) addGains(partitionCount int) {
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return int(a.at - b.at) })
 	x.Span = timespan.Span{From: changes[0].at, To: changes[len(changes)-1].at}
-	healthy, records := float64(partitionCount), float64(partitionCount)
+	healthy := float64(partitionCount)
+	records := float64(partitionCount)
 	for i, c := range changes[:len(changes)-1] {
-		healthy, records = healthy-c.stalled, records-c.records
+		healthy -= c.stalled
+		records -= c.records
 		period := timespan.Span{From: c.at, To: changes[i+1].at}
 		if healthy >= 1 && period.From < period.To && records > healthy+backlog.Epsilon {
 			x.Gains = append(x.Gains, RateMultiple{period, records / healthy})
@@ -93,7 +95,8 @@ func (a *SteeredArrivals) ExtraRecords(partition int, period timespan.Span) (rec
 	a.addGainsTo(last, period, 1)
 	for _, m := range a.stalled[partition] {
 		if m.Overlaps(period) {
-			last.records, last.terms = last.records+a.extraIn(m, period), last.terms+1
+			last.records += a.extraIn(m, period)
+			last.terms++
 			a.addGainsTo(last, common(period, m.Span), -1)
 		}
 	}
@@ -106,7 +109,8 @@ func (a *SteeredArrivals) addGainsTo(sum *extraRecords, period timespan.Span, si
 		return
 	}
 	first := sort.Search(len(a.Gains), func(i int) bool { return a.Gains[i].To > period.From })
-	records, i := sum.records, first
+	records := sum.records
+	i := first
 	for ; i < len(a.Gains) && a.Gains[i].From < period.To; i++ {
 		extra := a.extraByGain[i]
 		if gain := &a.Gains[i]; gain.From < period.From || gain.To > period.To {
@@ -114,7 +118,8 @@ func (a *SteeredArrivals) addGainsTo(sum *extraRecords, period timespan.Span, si
 		}
 		records += float64(sign * extra)
 	}
-	sum.records, sum.terms = records, sum.terms+i-first
+	sum.records = records
+	sum.terms = sum.terms + i - first
 }
 
 // extraIn returns the records that a multiple adds in the part of its span that is in a period.

@@ -102,7 +102,9 @@ func (s *Stream) Delay() *Delay { return s.delay }
 
 // SetAcceptedRate replaces the record stream's rate curve and its delay in the producer.
 func (s *Stream) SetAcceptedRate(curve *workload.Curve, delay *Delay) {
-	s.rateCurve, s.integralCache, s.delay = curve, [2]cachedIntegral{}, delay
+	s.rateCurve = curve
+	s.integralCache = [2]cachedIntegral{}
+	s.delay = delay
 }
 
 // RecordsBetween returns the number of records that the record stream delivers to its topic between
@@ -214,7 +216,9 @@ func (s *Stream) CopyActivePeriods(original *Stream) { s.ActivePeriods = origina
 // CopyActiveAndDropPeriods gives a forwarded record stream the same active periods as its source
 // stream, and the same periods in which records are dropped.
 func (s *Stream) CopyActiveAndDropPeriods(original *Stream) {
-	s.IsRerouted, s.ActivePeriods, s.DropPeriods = original.IsRerouted, original.ActivePeriods, original.DropPeriods
+	s.IsRerouted = original.IsRerouted
+	s.ActivePeriods = original.ActivePeriods
+	s.DropPeriods = original.DropPeriods
 	s.oversizedPeriods = original.oversizedPeriods
 }
 

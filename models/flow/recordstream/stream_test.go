@@ -31,7 +31,8 @@ func TestRecordsBetweenExcludesRecordsThatNeverArrive(t *testing.T) {
 	t.Parallel()
 	s := newTestStream()
 	checkRecords(t, "without losses", s.RecordsBetween(0, seconds(100)), 10_000)
-	s.IsRerouted, s.ActivePeriods = true, []timespan.Span{span(0, 60)}
+	s.IsRerouted = true
+	s.ActivePeriods = []timespan.Span{span(0, 60)}
 	checkRecords(t, "active for 60 s", s.RecordsBetween(0, seconds(100)), 6000)
 	s.DropPeriods = []timespan.Span{span(50, 70)}
 	checkRecords(t, "the last 10 active seconds are dropped", s.RecordsBetween(0, seconds(100)), 5000)

@@ -19,7 +19,8 @@ func (st *Stage) measureGroupFailovers() {
 	for i := range st.StandbyGroups {
 		x := &st.StandbyGroups[i]
 		failedAt, _ := st.Faults.ClusterOutageStart(x.Group, sim.Time(x.StopAt))
-		hasMoved, resumeAt := sim.Time(x.ResumeAt) < loadEnd, st.Consumers.Outcome(x.Index).ReadableOnStandbyAt().Sub(0)
+		hasMoved := sim.Time(x.ResumeAt) < loadEnd
+		resumeAt := st.Consumers.Outcome(x.Index).ReadableOnStandbyAt().Sub(0)
 		st.groupRecoveries = append(st.groupRecoveries, tally.Recovery{
 			IsOfGroup: true, HasConsumers: true, HasFailedOver: hasMoved,
 			FailedAt: failedAt.Sub(0), ConsumersResumeAt: resumeAt, ResumeAtByGroup: map[int]time.Duration{x.Group: resumeAt},

@@ -23,7 +23,8 @@ func (st *Stage) Recoveries() (all []tally.Recovery) {
 		}
 		groups, _ := st.Standby.RecoveringGroups(o.PrimaryOutage)
 		for _, g := range groups {
-			r.HasConsumers, r.ConsumersResumeAt = true, max(r.ConsumersResumeAt, o.ReadableAtByGroup[g].Sub(0))
+			r.HasConsumers = true
+			r.ConsumersResumeAt = max(r.ConsumersResumeAt, o.ReadableAtByGroup[g].Sub(0))
 			r.ResumeAtByGroup[st.StandbyGroups.DeclaredIndex(g)] = o.ReadableAtByGroup[g].Sub(0)
 		}
 		if r.HasFailedOver {
@@ -44,7 +45,8 @@ func (st *Stage) hasFailedOver(o outage) bool {
 // those that the producer sent to the primary cluster before it failed over.
 func (st *Stage) fillRecoveryPoint(o outage, r *tally.Recovery) {
 	s := &st.Streams[o.PrimaryStream]
-	r.HasMirror, r.MissingAckedRecords = o.gap.hasMirror, o.gap.records
+	r.HasMirror = o.gap.hasMirror
+	r.MissingAckedRecords = o.gap.records
 	until := o.SwitchedAt
 	if st.IsRelayed(s) { // The later records are still in the outbox, and go to the standby.
 		until = o.From
@@ -76,7 +78,8 @@ func (st *Stage) MeasureMirrorLags() error {
 		return err
 	}
 	st.measureReplays()
-	st.outages, st.missingPeriods = make([]outage, len(st.Standby.PrimaryOutages())), map[*recordstream.Stream][]timespan.Span{}
+	st.outages = make([]outage, len(st.Standby.PrimaryOutages()))
+	st.missingPeriods = map[*recordstream.Stream][]timespan.Span{}
 	for k := range st.outages {
 		o := &st.outages[k]
 		o.PrimaryOutage = &st.Standby.PrimaryOutages()[k]

@@ -64,11 +64,14 @@ func (st *Stage) recordsCoveredBy(r *effects.Resend, s *recordstream.Stream) flo
 	if s == r.From {
 		return s.SentRecords(r.Sent.From, r.Sent.To)
 	}
-	records, forwarded := s.RecordsBetween(0, s.RateCurve().End()), 1.0
+	records := s.RecordsBetween(0, s.RateCurve().End())
+	forwarded := 1.0
 	for s != r.From {
-		group, source := s.ForwardingGroupIndex, &st.Streams[s.SourceStreamIndex]
+		group := s.ForwardingGroupIndex
+		source := &st.Streams[s.SourceStreamIndex]
 		forwarded *= retry.ForwardedFraction(&st.Spec.Groups[group])
-		records, s = records-float64(forwarded*st.recordsInFlight(group, source, r.Sent.To)), source
+		records -= float64(forwarded * st.recordsInFlight(group, source, r.Sent.To))
+		s = source
 	}
 	return max(0, records-float64(forwarded*s.RecordsBetween(0, r.Sent.From)))
 }
@@ -79,7 +82,8 @@ func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, unt
 	if s == r.From {
 		return true
 	}
-	successor, mirrors := st.StandbyGroups.Replacing(s.ForwardingGroupIndex), st.Spec.TopicsReachedFrom(s.TopicIndex)
+	successor := st.StandbyGroups.Replacing(s.ForwardingGroupIndex)
+	mirrors := st.Spec.TopicsReachedFrom(s.TopicIndex)
 	for i := range st.Streams {
 		to := &st.Streams[i]
 		replaces := successor != nil && to.ForwardingGroupIndex == successor.Index ||
@@ -105,7 +109,8 @@ func (st *Stage) isForwardedTo(s *recordstream.Stream, sentAt, until sim.Time) b
 
 // measureReplays determines the records that groups leave behind when they fail over, and those that they write again.
 func (st *Stage) measureReplays() {
-	st.unreadAtFailover, st.replays = map[*recordstream.Stream]float64{}, map[*recordstream.Stream]replay{}
+	st.unreadAtFailover = map[*recordstream.Stream]float64{}
+	st.replays = map[*recordstream.Stream]replay{}
 	for i := range st.StandbyGroups {
 		st.measureUnreadRecords(&st.StandbyGroups[i])
 		st.measureRecreatedRecords(&st.StandbyGroups[i])
@@ -122,7 +127,8 @@ func (st *Stage) measureRecreatedRecords(x *scenario.StandbyGroup) {
 		!st.Faults.IsClusterDestroyed(g.Spec.Cluster, last) {
 		return
 	}
-	streams, forwarded := g.Streams(), retry.ForwardedFraction(g.Spec)
+	streams := g.Streams()
+	forwarded := retry.ForwardedFraction(g.Spec)
 	for _, i := range st.StreamIndexesByTopic[*g.Spec.Forward] {
 		output := &st.Streams[i]
 		if output.ForwardingGroupIndex != x.Group {
@@ -138,7 +144,9 @@ func (st *Stage) measureRecreatedRecords(x *scenario.StandbyGroup) {
 // replayedRecords returns how many records of streams[k] a group reads again on the standby. The group counts them only by
 // the standby's topic, which may mirror several, so each stream gets its share of the records that were processed.
 func (st *Stage) replayedRecords(x *scenario.StandbyGroup, streams []consumers.StreamOutcome, k int) (records float64) {
-	standby, topic, processed := st.Consumers.Outcome(x.Index), x.Topics[streams[k].TopicPosition], 0.0
+	standby := st.Consumers.Outcome(x.Index)
+	topic := x.Topics[streams[k].TopicPosition]
+	processed := 0.0
 	for _, c := range standby.Rereads(slices.Index(standby.Spec.Topics, topic)) {
 		if c.Way.IsSwitch() {
 			records += c.Records

@@ -19,8 +19,11 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 		return
 	}
 	_, last := st.LoadAndRunEnd()
-	truncated, isDestroyed := setup.NewByProducerTopic[float64](st.Spec), setup.NewByProducerTopic[bool](st.Spec)
-	missed, unmirrored, all := setup.NewByProducerTopic[way.Counts](st.Spec), st.missedByMirrors(), st.Effects.Truncations()
+	truncated := setup.NewByProducerTopic[float64](st.Spec)
+	isDestroyed := setup.NewByProducerTopic[bool](st.Spec)
+	missed := setup.NewByProducerTopic[way.Counts](st.Spec)
+	unmirrored := st.missedByMirrors()
+	all := st.Effects.Truncations()
 	for i := range all {
 		s := all[i].Stream
 		if !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) ||

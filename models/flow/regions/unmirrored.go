@@ -51,7 +51,8 @@ func (st *Stage) measureTimesToFetch() (err error) {
 // is behind by the records of its mean latency. The copies in its open batches count too, if the group or their topic fails
 // with the cluster that it reads.
 func (st *Stage) recordsInFlight(group int, s *recordstream.Stream, at sim.Time) float64 {
-	g, behind := &st.Spec.Groups[group], st.timeInFlight[group]
+	g := &st.Spec.Groups[group]
+	behind := st.timeInFlight[group]
 	if g.Forward != nil && (g.Location.IsIn(g.Cluster) || st.Spec.Topics[*g.Forward].Cluster == g.Cluster) {
 		behind += st.Consumers.Outcome(group).MeanUnsentTime(at)
 	}
@@ -90,12 +91,14 @@ type takeover struct {
 // recordsWithoutCopy returns how many of the newest records of a stream have left its cluster on no route to the
 // standby. A route may pass other topics of that cluster. The result is +Inf if there is no route.
 func (st *Stage) recordsWithoutCopy(stream int, t *takeover) float64 {
-	s, fewest := &st.Streams[stream], math.Inf(1)
+	s := &st.Streams[stream]
+	fewest := math.Inf(1)
 	for g := range st.GroupsConsuming(s.TopicIndex, 0) {
 		if x := st.StandbyGroups.WithIndex(g); !st.ForwardsTo(g, t.cluster) || x != nil && sim.Time(x.ResumeAt) >= t.failedAt {
 			continue
 		}
-		records, spec := st.Consumers.Outcome(g).UnreadAt(t.failedAt, s), &st.Spec.Groups[g]
+		records := st.Consumers.Outcome(g).UnreadAt(t.failedAt, s)
+		spec := &st.Spec.Groups[g]
 		if t.isDown {
 			records += st.recordsInFlight(g, s, t.failedAt)
 		} else if x := st.StandbyGroups.Replacing(g); x != nil && sim.Time(x.StopAt) <= t.failedAt {
@@ -132,7 +135,8 @@ func (st *Stage) countGap(stream int, t *takeover, historyStart sim.Time) gap {
 	}
 	writtenBy := func(at sim.Time) float64 { return s.RecordsBetween(0, at) }
 	g.oldest = rounding.FirstTimeAbove(0, t.failedAt, writtenBy(t.failedAt)-g.records, writtenBy)
-	origin, period := st.OriginalStreamOf(s), timespan.Span{From: g.oldest, To: t.failedAt}
+	origin := st.OriginalStreamOf(s)
+	period := timespan.Span{From: g.oldest, To: t.failedAt}
 	replaced := g.records - st.unreplacedAtTakeover(s, g.records, period, t.at)
 	if replaced > 0 && g.records-replaced < leastMissingRecords {
 		return gap{oldest: t.failedAt, hasMirror: g.hasMirror}

@@ -18,7 +18,9 @@ import (
 // truncated part.
 func (st *Stage) countUnreadLosses(counts *tally.Counts) {
 	loadEnd, _ := st.LoadAndRunEnd()
-	p, destroyed, atRisk := st.Scenario, setup.NewByProducerTopic[float64](st.Spec), setup.NewByProducerTopic[float64](st.Spec)
+	p := st.Scenario
+	destroyed := setup.NewByProducerTopic[float64](st.Spec)
+	atRisk := setup.NewByProducerTopic[float64](st.Spec)
 	destroyedByStream := st.destroyedBacklogs(true)
 	for _, o := range st.outages {
 		if !st.exposesMirrorLag(o) {
@@ -37,7 +39,8 @@ func (st *Stage) countUnreadLosses(counts *tally.Counts) {
 			destroyedByStream[s] = s.RecordsBetween(st.startOfUnmirroredHistory(o), o.From)
 		}
 	}
-	unreadByStream, destroyedWays := st.destroyedBacklogs(false), setup.NewByProducerTopic[way.Counts](st.Spec)
+	unreadByStream := st.destroyedBacklogs(false)
+	destroyedWays := setup.NewByProducerTopic[way.Counts](st.Spec)
 	unfetched := st.Consumers.LostWithUnfetchedTruncations()
 	for i := range st.Streams {
 		s := &st.Streams[i]
@@ -126,7 +129,9 @@ func raiseAckedLoss(t *tally.TopicRecords, lost int64, ways way.Counts) {
 	}
 	pending := min(lost-t.LostAcked, t.InFlightAtEnd)
 	delivered := min(lost-t.LostAcked-pending, t.Delivered)
-	t.LostAcked, t.InFlightAtEnd, t.Delivered = t.LostAcked+pending+delivered, t.InFlightAtEnd-pending, t.Delivered-delivered
+	t.LostAcked = t.LostAcked + pending + delivered
+	t.InFlightAtEnd -= pending
+	t.Delivered -= delivered
 	t.Ways.LostAcked.Merge(ways.ScaledTo(float64(pending + delivered)))
 	if len(ways) == 0 { // Only rounding has raised the loss.
 		ways = t.Ways.LostAcked

@@ -57,7 +57,8 @@ func (r *Reader) IsEnabled() bool { return r.pool != nil }
 
 // UploadBacklog returns the bytes that wait for their upload in a mean partition of the group's k-th topic.
 func (r *Reader) UploadBacklog(k int, at sim.Time) float64 {
-	in, t := &r.pool.in, r.group.Topics[k]
+	in := &r.pool.in
+	t := r.group.Topics[k]
 	return in.UploadBacklog(t, at) / float64(in.TopicAt(t, at).Partitions)
 }
 
@@ -65,7 +66,10 @@ func (r *Reader) UploadBacklog(k int, at sim.Time) float64 {
 // writtenBytes returns what a mean partition of the group's k-th topic receives between two times.
 func (r *Reader) BeginStep(age time.Duration, writtenBytes func(k int, from, to sim.Time) float64) bool {
 	in, now := &r.pool.in, *r.now
-	r.rates, r.demands, r.fetches, r.segmentBytes = r.rates[:0], r.demands[:0], r.fetches[:0], 0
+	r.rates = r.rates[:0]
+	r.demands = r.demands[:0]
+	r.fetches = r.fetches[:0]
+	r.segmentBytes = 0
 	for k, t := range r.group.Topics {
 		topic := in.TopicAt(t, now)
 		r.localStarts[k] = math.MinInt64
@@ -74,9 +78,11 @@ func (r *Reader) BeginStep(age time.Duration, writtenBytes func(k int, from, to 
 		}
 		waiting := writtenBytes(k, now.Add(-age), now)
 		rate := waiting / age.Seconds()
-		local, segment := in.LocalBytes(t, rate, r.UploadBacklog(k, now), now), topic.ClosedSegmentBytes(rate)
+		local := in.LocalBytes(t, rate, r.UploadBacklog(k, now), now)
+		segment := topic.ClosedSegmentBytes(rate)
 		if waiting > local && rate*in.LogAge(t, now).Seconds() > segment {
-			r.localStarts[k], r.segmentBytes = now.Add(-timespan.Scale(age, local/waiting)), max(r.segmentBytes, segment)
+			r.localStarts[k] = now.Add(-timespan.Scale(age, local/waiting))
+			r.segmentBytes = max(r.segmentBytes, segment)
 		}
 	}
 	return r.segmentBytes > 0
@@ -140,7 +146,8 @@ func (r *Reader) mergeFetches() {
 // collectDemands computes the rate that each fetch would get from an idle broker, and the resulting
 // load on each broker.
 func (r *Reader) collectDemands(readBytes float64, processingRate func(member int32) float64) {
-	brokers, maxBytes := r.pool.in.Cluster.Brokers(), float64(r.group.Config.FetchMaxBytes)
+	brokers := r.pool.in.Cluster.Brokers()
+	maxBytes := float64(r.group.Config.FetchMaxBytes)
 	r.demands, r.stepStart = append(r.demands, make([]readerDemand, len(brokers)+1)...), *r.now
 	for i := range r.fetches {
 		f := &r.fetches[i]
@@ -149,7 +156,9 @@ func (r *Reader) collectDemands(readBytes float64, processingRate func(member in
 		if rules := clientrules.OfConsumer(r.group.Client); rules.FetchesOnlyInPoll || rules.ProcessesFetchedBatches { // It fetches again only after processing the response.
 			pause += bytes / processingRate(f.member)
 		}
-		f.bytesPerSecond, f.readSeconds, f.cycleSeconds = bytes/(seconds+pause), seconds, seconds+pause
+		f.bytesPerSecond = bytes / (seconds + pause)
+		f.readSeconds = seconds
+		f.cycleSeconds = seconds + pause
 		r.rates[f.member] += f.bytesPerSecond
 	}
 	capacity := tiered.BrokerReadRate(r.cluster, readBytes, r.segmentBytes)
@@ -202,16 +211,21 @@ func (r *Reader) Record(next sim.Time, records, arrivals float64) {
 			UsesSpareCapacity: true,
 		})
 	}
-	l, bytes := &r.loads[len(r.loads)-1], float64(records*r.recordBytes)
+	l := &r.loads[len(r.loads)-1]
+	bytes := float64(records * r.recordBytes)
 	sum := l.UniformTraffic.Scaled(l.To.Sub(l.From).Seconds())
 	step := load.Traffic{NetworkIn: bytes, NetworkOut: (records - arrivals) * r.recordBytes}
 	sum.Add(step.Scaled(1 / float64(len(l.Brokers))))
 	l.UniformTraffic = *sum.Scaled(1 / next.Sub(l.From).Seconds())
-	l.To, r.Bytes = next, r.Bytes+bytes
+	l.To = next
+	r.Bytes += bytes
 }
 
 // TakeTurn lets the group run until MustYield is true again.
-func (r *Reader) TakeTurn() { r.takesTurns, r.demands = true, r.demands[:0] }
+func (r *Reader) TakeTurn() {
+	r.takesTurns = true
+	r.demands = r.demands[:0]
+}
 
 // MustYield reports whether a group that takes turns has just read from the object store. It must then let the
 // other groups reach the same time, because they share the reader threads.

@@ -29,7 +29,8 @@ func (st *Stage) RecordCounts() *tally.Counts {
 	operations.MaxDiskUsedFraction, operations.DiskFullAt = st.Disks.PeakDiskUsage()
 	st.markRecoveringTopics(counts.Topics)
 	graph := lineage.New(lineage.Input{Run: st.Run, Faults: st.Faults, Effects: st.Effects, Consumers: st.Consumers, Regions: st.Regions})
-	unprocessed, lostToAborts := st.Consumers.UnprocessedByProducer(), setup.NewByProducerTopic[float64](st.Spec)
+	unprocessed := st.Consumers.UnprocessedByProducer()
+	lostToAborts := setup.NewByProducerTopic[float64](st.Spec)
 	for i := range st.Spec.Producers {
 		counts.Producers = append(counts.Producers, st.producerResults(i, unprocessed[i], graph.WrittenTwice()[i], lostToAborts[i]))
 	}
@@ -83,7 +84,8 @@ func (st *Stage) markRecoveringTopics(topics []tally.Topic) {
 func (st *Stage) producerResults(
 	i int, unprocessed []consumers.UnprocessedRecords, writtenTwice []way.Counts, lostToAborts []float64,
 ) tally.Producer {
-	out, losses := st.Producers.Outcome(i).Counts(), slices.Clone(st.Effects.Losses()[i])
+	out := st.Producers.Outcome(i).Counts()
+	losses := slices.Clone(st.Effects.Losses()[i])
 	for k := range losses {
 		losses[k].Duplicated += writtenTwice[k].Total()
 	}
@@ -108,7 +110,8 @@ func (st *Stage) producerResults(
 		r.Ways.LostToRetention, r.Ways.LostSkipped = unprocessed[k].DeletedWays.Counts(), unprocessed[k].SkippedWays.Counts()
 		written := min(expiredButWritten[k], r.LostExpired)
 		pending[k] += min(neverRead[k], written)
-		r.LostExpired, r.WrittenButReportedFailed = r.LostExpired-written, r.WrittenButReportedFailed+written
+		r.LostExpired -= written
+		r.WrittenButReportedFailed += written
 		lostToAborts[k] = float64(st.assignOutcomes(r, aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
 			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
 			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
@@ -130,7 +133,9 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	}
 	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired), take(r.LostToFullBuffer)
 	r.LostToClientCrash = take(r.LostToClientCrash)
-	r.Acked, r.Truncated, r.DuplicatedWrites = left, later.Truncated, later.DuplicatedWrites
+	r.Acked = left
+	r.Truncated = later.Truncated
+	r.DuplicatedWrites = later.DuplicatedWrites
 	r.LostAcked = later.LostAcked
 	if st.PriorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
 		r.LostAcked = min(r.LostAcked, r.Acked)
@@ -140,13 +145,15 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	aborted := rounding.ToInt(abortedFraction * float64(left))
 	r.Ways.LostExpired = r.Ways.LostExpired.ScaledTo(float64(r.LostExpired))
 	r.Ways.LostExpired.Merge(way.Of(way.TransactionTimeout, float64(aborted), 0)) // Transactions time out throughout the run.
-	r.LostExpired, left = r.LostExpired+aborted, left-aborted
+	r.LostExpired += aborted
+	left -= aborted
 	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
 	r.InFlightAtEnd += take(later.InFlightAtEnd)
 	expiredInFlight := r.WrittenButReportedFailed
 	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
 	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
-	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
+	r.Delivered = left
+	r.Acked -= min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 	return aborted
 }
 

@@ -22,7 +22,8 @@ func (st *Stage) timeSeries() []result.Series {
 	for g := range groups {
 		names = append(names, metricname.ConsumersMembers+metricname.OfGroup(st.Spec.Groups[g].Name))
 	}
-	series, count := make([]result.Series, len(names)), st.seriesPointCount()
+	series := make([]result.Series, len(names))
+	count := st.seriesPointCount()
 	for i, name := range names {
 		series[i] = result.Series{Name: name, Values: make([]float64, count)}
 	}
@@ -30,7 +31,8 @@ func (st *Stage) timeSeries() []result.Series {
 	unackedBefore := st.unacknowledgedRecords(start)
 	for k := range count {
 		before, now := st.stepBefore(k)
-		generated, offered := 0.0, 0.0
+		generated := 0.0
+		offered := 0.0
 		for i := range st.Spec.Producers {
 			p := st.Producers.Outcome(i)
 			generated, offered = generated+p.GeneratedRecords(before, now), offered+p.OfferedRecords(before, now)
@@ -49,10 +51,14 @@ func (st *Stage) timeSeries() []result.Series {
 	for g := range groups {
 		points := st.lagSeriesOf(g)
 		for k := range count {
-			lag, age, members := math.NaN(), math.NaN(), math.NaN()
+			lag := math.NaN()
+			age := math.NaN()
+			members := math.NaN()
 			if k < len(points) {
 				x := &points[k]
-				lag, age, members = x.LagRecords, x.OldestRecordAge.Seconds(), float64(x.MemberCount)
+				lag = x.LagRecords
+				age = x.OldestRecordAge.Seconds()
+				members = float64(x.MemberCount)
 			}
 			series[len(layout.Names)+g].Values[k] = members
 			series[layout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[k] = lag
@@ -76,7 +82,8 @@ func (st *Stage) stepBefore(k int) (from, to sim.Time) {
 
 // lagSeriesOf returns the lag of a declared group, including that after a failover.
 func (st *Stage) lagSeriesOf(group int) []consumers.LagPoint {
-	points, x := st.Latency.OfGroup(group).LagSeries, st.StandbyGroups.Replacing(group)
+	points := st.Latency.OfGroup(group).LagSeries
+	x := st.StandbyGroups.Replacing(group)
 	if x == nil {
 		return points
 	}
@@ -95,7 +102,8 @@ func (st *Stage) lagSeriesOf(group int) []consumers.LagPoint {
 // fillCommittedLagSeries fills in the series for the lag of a group's committed offsets. A standby group continues the
 // series of the topics that it has left.
 func (st *Stage) fillCommittedLagSeries(group int, series []result.Series) {
-	g, declared := st.Consumers.Outcome(group), st.StandbyGroups.DeclaredIndex(group)
+	g := st.Consumers.Outcome(group)
+	declared := st.StandbyGroups.DeclaredIndex(group)
 	points := len(g.LagSeries())
 	for lag := range g.CommittedLags() {
 		if x := st.StandbyGroups.WithIndex(group); x != nil {

@@ -61,8 +61,10 @@ func (st *Stage) fillServiceSeries(series []result.Series) {
 	if st.ServiceModel == nil {
 		return
 	}
-	layout, seconds := &st.SeriesLayout, st.TimeGrid.Step.Seconds()
-	requests, answers := series[layout.RequestRateSeriesIndex()].Values, series[layout.RequestRateSeriesIndex()+1].Values
+	layout := &st.SeriesLayout
+	seconds := st.TimeGrid.Step.Seconds()
+	requests := series[layout.RequestRateSeriesIndex()].Values
+	answers := series[layout.RequestRateSeriesIndex()+1].Values
 	for k := range requests {
 		before, now := st.stepBefore(k)
 		perSecond := func(value func(*timelapse.IntervalResult) float64) float64 {

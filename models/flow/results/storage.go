@@ -18,8 +18,10 @@ func (st *Stage) fillCompaction(counts *tally.Counts) {
 			p := st.Cluster.FirstPartition(t) + n
 			one := tally.Compaction{LogBytes: sizes[p]}
 			if l := st.Cleaners.CleanedLog(t, n); l != nil {
-				one.BacklogBytes, one.Passes = l.BacklogBytes, l.Work.Passes
-				one.ReadBytes, one.WrittenBytes = l.Work.ReadBytes, l.Work.WrittenBytes
+				one.BacklogBytes = l.BacklogBytes
+				one.Passes = l.Work.Passes
+				one.ReadBytes = l.Work.ReadBytes
+				one.WrittenBytes = l.Work.WrittenBytes
 				counts.Cleaner.BusyFraction = st.Cleaners.Utilization()
 			}
 			for range st.Cluster.Replicas(int32(p)) {
@@ -37,7 +39,8 @@ func (st *Stage) tieredCounts() *tally.TieredStorage {
 	}
 	c := st.Disks.TieredCounts()
 	for _, g := range st.Consumers.Outcomes() {
-		c.ReadBytes, c.ReadBytesByGroup = c.ReadBytes+g.RemoteReadBytes(), append(c.ReadBytesByGroup, g.RemoteReadBytes())
+		c.ReadBytes += g.RemoteReadBytes()
+		c.ReadBytesByGroup = append(c.ReadBytesByGroup, g.RemoteReadBytes())
 	}
 	return c
 }

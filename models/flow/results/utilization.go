@@ -27,16 +27,23 @@ type machineUsage struct {
 // resource during that time. total is the load of the broker's host, or nil if the broker has the host
 // to itself. As in host.Usage, the utilization of a shared resource includes the work of all brokers.
 func (m *machineUsage) addTraffic(own *load.Traffic, total *hostLoad, requestCores, seconds float64) [4]float64 {
-	h, t, cpu, slowdown := m.hardware, *own, own.CPUUtilization(m.hardware), m.slowdown
+	h := m.hardware
+	t := *own
+	cpu := own.CPUUtilization(m.hardware)
+	slowdown := m.slowdown
 	if total != nil {
 		if h.CPUShared {
-			cpu, slowdown.CPU = total.cpu, 0
+			cpu = total.cpu
+			slowdown.CPU = 0
 		}
 		if h.NetworkShared {
-			t.NetworkIn, t.NetworkOut = total.traffic.NetworkIn, total.traffic.NetworkOut
+			t.NetworkIn = total.traffic.NetworkIn
+			t.NetworkOut = total.traffic.NetworkOut
 		}
 		if h.DiskShared {
-			t.DiskWrite, t.DiskRead, slowdown.Disk = total.traffic.DiskWrite, total.traffic.DiskRead, total.diskSlowdown
+			t.DiskWrite = total.traffic.DiskWrite
+			t.DiskRead = total.traffic.DiskRead
+			slowdown.Disk = total.diskSlowdown
 		}
 	}
 	use := m.burstCredit.ChargeTraffic(&t, h, seconds)
@@ -63,7 +70,8 @@ func fillUtilization(counts *tally.Counts, machines []machineUsage) {
 		*x = tally.Utilization{BusyFraction: max(x.BusyFraction, min(v, 1)), Known: true}
 	}
 	for b := range machines {
-		m, broker := &machines[b], &counts.Brokers[b]
+		m := &machines[b]
+		broker := &counts.Brokers[b]
 		for r := range m.busySecondsByResource {
 			resource := &counts.UtilizationByResource[r]
 			resource.Name = host.Resource(r).String()
@@ -77,7 +85,8 @@ func fillUtilization(counts *tally.Counts, machines []machineUsage) {
 	}
 	// Report one "network" resource with the utilization of the busier direction, as the batch
 	// model does.
-	in, out := &counts.UtilizationByResource[host.NetworkIn], &counts.UtilizationByResource[host.NetworkOut]
+	in := &counts.UtilizationByResource[host.NetworkIn]
+	out := &counts.UtilizationByResource[host.NetworkOut]
 	network := tally.ResourceUtilization{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
 	raise(&network.MeanUtilization, out.MeanUtilization.BusyFraction)
 	raise(&network.PeakUtilization, out.PeakUtilization.BusyFraction)
@@ -114,7 +123,8 @@ func sumHostLoads(iv *load.SteadyInterval, machines []machineUsage, samples []lo
 			loads[b] = make([]hostLoad, len(samples))
 		}
 		for k := range samples {
-			t, l := load.Traffic{}, &loads[m.firstBrokerOnHost][k]
+			t := load.Traffic{}
+			l := &loads[m.firstBrokerOnHost][k]
 			t.SetTotal(iv, b, samples[k].BytesPerSecond)
 			l.traffic.Add(&t)
 			l.cpu += m.slowdown.ApplyToCPU(t.CPUUtilization(m.hardware), m.hardware)

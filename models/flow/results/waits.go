@@ -55,11 +55,13 @@ func (st *Stage) consumerWaits(observations []result.Observation) (all []wait.Wa
 
 // lagTimeOf returns the time lag of a declared group and its waits, including those after a failover.
 func (st *Stage) lagTimeOf(group int) (*stats.Sketch, []*breakdown.Distribution) {
-	g, x := st.Latency.OfGroup(group), st.StandbyGroups.Replacing(group)
+	g := st.Latency.OfGroup(group)
+	x := st.StandbyGroups.Replacing(group)
 	if x == nil {
 		return &g.LagTime, []*breakdown.Distribution{g.Waits.LagTime}
 	}
-	lag, standby := new(stats.Sketch), st.Latency.OfGroup(x.Index)
+	lag := new(stats.Sketch)
+	standby := st.Latency.OfGroup(x.Index)
 	lag.Merge(&g.LagTime)
 	lag.Merge(&standby.LagTime)
 	return lag, []*breakdown.Distribution{g.Waits.LagTime, standby.Waits.LagTime}

@@ -91,7 +91,8 @@ func (l *Log) SetInitialConfig(config *scenario.TopicConfig) { l.config = config
 // ChangeConfig applies a config change of the topic.
 func (l *Log) ChangeConfig(config *scenario.TopicConfig, now sim.Time) {
 	l.CatchUp(now)
-	l.earlierConfigs, l.config = append(l.earlierConfigs, earlierConfig{l.config, now}), config
+	l.earlierConfigs = append(l.earlierConfigs, earlierConfig{l.config, now})
+	l.config = config
 }
 
 // NextCheck returns the time of the brokers' next retention check.
@@ -115,7 +116,8 @@ func (l *Log) DeleteOldSegments(at sim.Time) {
 		if !isOverSizeLimit && !isExpired || l.content.AwaitsUpload(end, at) {
 			return
 		}
-		l.start, l.isLimitedBySize = end, !isExpired
+		l.start = end
+		l.isLimitedBySize = !isExpired
 	}
 }
 

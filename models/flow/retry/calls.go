@@ -19,7 +19,8 @@ const minCallSuccessProbability = 1e-6
 // ExpectedForCalls returns the expected retries of a record. failureProbability returns the
 // probability that an attempt fails, given its offset from the first attempt.
 func ExpectedForCalls(f *scenario.ProcessingFailures, failureProbability func(time.Duration) float64) (r Calls) {
-	stillFailing, elapsed := failureProbability(0), time.Duration(0)
+	stillFailing := failureProbability(0)
+	elapsed := time.Duration(0)
 	if GivesUp(f.Then) {
 		return Calls{Abandoned: stillFailing}
 	}
@@ -27,7 +28,8 @@ func ExpectedForCalls(f *scenario.ProcessingFailures, failureProbability func(ti
 	var backoff time.Duration
 	for _, backoff = range f.Pauses {
 		elapsed += backoff
-		r.Retries, r.BackoffSeconds = r.Retries+stillFailing, r.BackoffSeconds+float64(stillFailing*backoff.Seconds())
+		r.Retries += stillFailing
+		r.BackoffSeconds += float64(stillFailing * backoff.Seconds())
 		stillFailing *= failureProbability(elapsed)
 	}
 	if GivesUp(f.Last) {
@@ -36,6 +38,7 @@ func ExpectedForCalls(f *scenario.ProcessingFailures, failureProbability func(ti
 	}
 	// mean of a geometric distribution
 	repeats := stillFailing / max(1-failureProbability(elapsed), minCallSuccessProbability)
-	r.Retries, r.BackoffSeconds = r.Retries+repeats, r.BackoffSeconds+float64(repeats*backoff.Seconds())
+	r.Retries += repeats
+	r.BackoffSeconds += float64(repeats * backoff.Seconds())
 	return r
 }

@@ -30,10 +30,12 @@ func NewSchedule(f *scenario.ProcessingFailures, lasts, attemptTime time.Duratio
 	period := attemptTime
 	for _, backoff := range f.Pauses {
 		if backoff > s.LongestBackoff {
-			s.LongestBackoff, s.LongestBackoffStart = backoff, s.Duration
+			s.LongestBackoff = backoff
+			s.LongestBackoffStart = s.Duration
 		}
 		period = backoff + attemptTime
-		s.Retries, s.Duration = s.Retries+1, s.Duration+period
+		s.Retries++
+		s.Duration += period
 		if s.Duration >= lasts {
 			return s
 		}
@@ -45,7 +47,8 @@ func NewSchedule(f *scenario.ProcessingFailures, lasts, attemptTime time.Duratio
 		s.Duration = scenario.Forever
 	default: // The consumer repeats the last backoff until the record succeeds.
 		repeats := max(1, int64((lasts-s.Duration+period-1)/period))
-		s.Retries, s.Duration = s.Retries+float64(repeats), s.Duration+time.Duration(repeats*int64(period))
+		s.Retries += float64(repeats)
+		s.Duration += time.Duration(repeats * int64(period))
 	}
 	return s
 }

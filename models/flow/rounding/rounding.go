@@ -25,7 +25,8 @@ func KeepingSum[T any](topics []T, countOf func(*T) float64) []int64 {
 // SumsDown is like KeepingSum, but adds an offset from 0 to 1 to the sum and rounds down. With
 // a uniformly random offset, each result has the mean of its count.
 func SumsDown[T any](offset float64, topics []T, countOf func(*T) float64) []int64 {
-	rounded, sum := make([]int64, len(topics)), 0.0
+	rounded := make([]int64, len(topics))
+	sum := 0.0
 	for k := range topics {
 		before := int64(sum + offset)
 		sum += countOf(&topics[k])

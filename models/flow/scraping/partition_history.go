@@ -176,7 +176,8 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 		// period of the longest write stall of any producer
 		writes := timespan.Span{From: b.At.Add(b.ProduceStall.From), To: b.At.Add(b.ProduceStall.To)}
 		belowMinISR := timespan.Span{From: b.At.Add(b.ISRShrinkDelay), To: b.At.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime)}
-		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
+		highWatermark = append(highWatermark, writes, belowMinISR)
+		acksAll = append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
 			writes.To = min(writes.To, b.At.Add(max(b.FailoverTime, b.LeaderlessTime)))
 		}

@@ -77,7 +77,8 @@ func (s *SceneRecorder) trackOf(periods []statePeriod) (t playback.Track) {
 // recordNode records the state of a broker or controller. The active controller is left out, because
 // the flow model determines it only in some scenarios.
 func (s *SceneRecorder) recordNode(n int) {
-	node, cluster := &s.scene.Nodes[n], s.scraper.metrics.Nodes[n].ClusterIndex
+	node := &s.scene.Nodes[n]
+	cluster := s.scraper.metrics.Nodes[n].ClusterIndex
 	var outages, starts, fenced []statePeriod
 	for _, x := range s.Faults.ControllerOutages() {
 		if node.IsControllerOnly && x.ClusterIndex == cluster && scenario.FirstControllerID+x.Voter == node.ID {

@@ -38,8 +38,10 @@ func (gs *groupSampler) ObserveUntil(until sim.Time, _ time.Duration) {
 	if gs.group.IsAbsent() {
 		return
 	}
-	out, step := gs.output, gs.group.Step()
-	from, at := playback.MillisOf(step.Start), playback.MillisOf(until)
+	out := gs.output
+	step := gs.group.Step()
+	from := playback.MillisOf(step.Start)
+	at := playback.MillisOf(until)
 	if step.Lag == 0 && step.LaggingMembers+step.BlockedPartitions == 0 { // The step has no lag, and may last for hours.
 		at = from
 	}
@@ -57,7 +59,9 @@ func (gs *groupSampler) ObserveUntil(until sim.Time, _ time.Duration) {
 	gs.skipped.Set(at, rounding.ToInt(step.Skipped))
 	gs.deleted.Set(at, rounding.ToInt(step.Deleted))
 	if isDue {
-		gs.nextSampleAt, gs.blockedCount, gs.sampledLag = until.Add(gs.interval), step.BlockedPartitions, math.Round(step.Lag)
+		gs.nextSampleAt = until.Add(gs.interval)
+		gs.blockedCount = step.BlockedPartitions
+		gs.sampledLag = math.Round(step.Lag)
 		gs.group.SampleMembers(out.Members, from, at)
 	}
 	out.Lag.Set(at, rounding.ToInt(step.Lag))

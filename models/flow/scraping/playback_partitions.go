@@ -47,7 +47,8 @@ func (s *SceneRecorder) recordPartitions(histories []partitionHistory) {
 // of its partitions has a track, and the replay shows only a few.
 func (s *SceneRecorder) highWatermarkTrack(series scrape.TimeSeries) (t playback.Track) {
 	const strideOfLargeScenario = 6 // once per hour of a day
-	scraped, stride := &s.scraper.metrics, 1
+	scraped := &s.scraper.metrics
+	stride := 1
 	if s.Spec.IsLarge() {
 		stride = strideOfLargeScenario
 	}
@@ -59,13 +60,16 @@ func (s *SceneRecorder) highWatermarkTrack(series scrape.TimeSeries) (t playback
 
 // recordMetadata records a partition's leader and ISR at one time.
 func (s *SceneRecorder) recordMetadata(p *playback.Partition, h *partitionHistory, topic int, now sim.Time) {
-	at, replicas, isrSize := playback.MillisOf(now), h.replicasAt(now), int(h.isrSizeAt(now))
+	at := playback.MillisOf(now)
+	replicas := h.replicasAt(now)
+	isrSize := int(h.isrSizeAt(now))
 	isStillDown := func(b kafka.BrokerID) bool { return faults.IsDown(s.Faults.BrokerFaults(), b, now) }
 	// Outcomes end with the load, even if the outage does not.
 	if now.Sub(0) >= s.Spec.Duration && slices.ContainsFunc(replicas, isStillDown) {
 		return
 	}
-	leader, leaderID := kafka.BrokerID(h.leaderAt(now)+1), 0
+	leader := kafka.BrokerID(h.leaderAt(now) + 1)
+	leaderID := 0
 	if leader > 0 {
 		leaderID = s.Cluster.Broker(leader).ID
 	}

@@ -98,7 +98,8 @@ func (s *Scraper) addBrokers() {
 				fenced = append(fenced, out)
 				continue
 			}
-			down, fenced = append(down, timespan.Span{From: x.At, To: x.RestartAt()}), append(fenced, out)
+			down = append(down, timespan.Span{From: x.At, To: x.RestartAt()})
+			fenced = append(fenced, out)
 			starts = append(starts, timespan.Span{From: x.RestartAt(), To: out.To})
 			if x.Kind != scenario.BrokerPause {
 				restarts = append(restarts, x.RestartAt())
@@ -155,7 +156,8 @@ func (s *Scraper) addControllers() {
 			node := &s.metrics.Nodes[v]
 			node.IsController = true
 			node.ActiveControllerSeries = scrape.DerivedSeries(func(k int) float64 {
-				running, before := 0.0, 0.0
+				running := 0.0
+				before := 0.0
 				for other := range up {
 					running += up[other].At(k)
 					if other < i {
@@ -200,14 +202,16 @@ func (s *Scraper) addVoters(cluster int) (nodes []int) {
 func (s *Scraper) addThreadMetrics(intervals []load.SteadyInterval) {
 	bytes := make([]float64, len(s.Streams))
 	for b, broker := range s.Cluster.Brokers() {
-		node, h := &s.metrics.Nodes[b], broker.Hardware
+		node := &s.metrics.Nodes[b]
+		h := broker.Hardware
 		config := &s.Spec.Clusters[node.ClusterIndex].Config
 		lineFromCPU := func(metric func(use float64) float64) scrape.TimeSeries {
 			return scrape.ComputedSeries(func(k int) float64 {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w load.SteadyInterval) bool { return at < w.To })]
 				s.setByteRatesOfBroker(bytes, w, b, at)
-				t, credit := load.Traffic{}, load.NewBurstCredit(h)
+				t := load.Traffic{}
+				credit := load.NewBurstCredit(h)
 				t.SetRegular(w, b, bytes)
 				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
 					t.Add(&w.ExtraTrafficByBroker[b])

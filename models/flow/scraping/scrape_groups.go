@@ -60,7 +60,8 @@ func (x *groupScraper) ObserveUntil(until sim.Time, age time.Duration) {
 func (x *groupScraper) recordCommittedOffsets(k int, stepEnd sim.Time) {
 	previousScrape := x.scrapeTime(k - 1)
 	for p, offsets := range x.group.Offsets(x.scrapeTime(k), stepEnd) {
-		committed, before := offsets.Committed, x.committedOffsets[p][k-1]
+		committed := offsets.Committed
+		before := x.committedOffsets[p][k-1]
 		// Keep the previous offset if it would gain less than one record, or if the partition has had no commits since.
 		if committed < before+1 || offsets.BlockedSince < previousScrape {
 			committed = before

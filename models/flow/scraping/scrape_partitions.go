@@ -72,7 +72,8 @@ func (s *Scraper) partitionSeries(p int32, h *partitionHistory) scrape.Partition
 // replicaLogs returns the size of each of a partition's replicas.
 func (s *Scraper) replicaLogs(p int32, h *partitionHistory, highWatermark scrape.TimeSeries) (logs []scrape.ReplicaLog) {
 	t, number := s.Cluster.TopicOf(p)
-	size, retention := scrape.MeanRecordBytes(s.Spec, t), disks.LocalRetentionTime(&s.Spec.Topics[t].Config)
+	size := scrape.MeanRecordBytes(s.Spec, t)
+	retention := disks.LocalRetentionTime(&s.Spec.Topics[t].Config)
 	kept := max(1, int(retention/s.metrics.ScrapeInterval))
 	priorRate := 0.0
 	for _, i := range s.StreamIndexesByTopic[t] {
@@ -80,7 +81,8 @@ func (s *Scraper) replicaLogs(p int32, h *partitionHistory, highWatermark scrape
 	}
 	for _, b := range h.allHostingBrokers() {
 		sizeAt := func(k int) float64 {
-			now, from := max(s.scrapeTime(k), 0), max(k-kept, 0)
+			now := max(s.scrapeTime(k), 0)
+			from := max(k-kept, 0)
 			if !slices.Contains(h.replicasAt(now), b) {
 				return math.NaN()
 			}
@@ -106,7 +108,8 @@ func (s *Scraper) replicaLogs(p int32, h *partitionHistory, highWatermark scrape
 func (s *Scraper) recordCountSeries(p int32, stalls func(*recordstream.Stream) []timespan.Span) scrape.TimeSeries {
 	topic, number := s.Cluster.TopicOf(p)
 	streams := s.StreamIndexesByTopic[topic]
-	shares, stalled := make([]float64, len(streams)), make([][]timespan.Span, len(streams))
+	shares := make([]float64, len(streams))
+	stalled := make([][]timespan.Span, len(streams))
 	for i, stream := range streams {
 		shares[i] = s.Streams[stream].RecordFractionOfPartition(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&s.Streams[stream])), func(a, b timespan.Span) int {
@@ -115,7 +118,8 @@ func (s *Scraper) recordCountSeries(p int32, stalls func(*recordstream.Stream) [
 	}
 	// Use a fast path for one producer without stalls, as the series is read millions of times.
 	if len(streams) == 1 && len(stalled[0]) == 0 && s.Streams[streams[0]].Partitioning() == nil {
-		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
+		share := shares[0]
+		arrived := s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
 	return scrape.ComputedSeries(func(k int) float64 {

@@ -54,7 +54,8 @@ func TestSceneShowsWhenRecordsWaitAndExpire(t *testing.T) {
 	s.SimulateClients(t)
 	expired := result.Observation{Name: metricname.RecordsLostExpired, Value: 6000}
 	scene := recorder.Finish(&result.Replication{Observations: []result.Observation{expired}}).Scene
-	buffered, end := scene.Producers[0].Buffered, playback.MillisOf(13*time.Minute)
+	buffered := scene.Producers[0].Buffered
+	end := playback.MillisOf(13 * time.Minute)
 	if peak := buffered.Peak().Value; peak != 12_000 || buffered.At(end) != 0 {
 		t.Errorf("the buffer holds up to %d records and %d after the stall, want 12,000 and 0", peak, buffered.At(end))
 	}

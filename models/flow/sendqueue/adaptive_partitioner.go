@@ -17,10 +17,13 @@ import (
 // partitioner diverts further ones. records is the number that enter the buffer in the step.
 func (s *Stream) setSettledQueues(step timespan.Span, records float64) {
 	healthy := s.healthyInflow(records)
-	slowest, slowWidth, since := healthy, 0.0, step.From
+	slowest := healthy
+	slowWidth := 0.0
+	since := step.From
 	for i := range s.lanes {
 		if l := &s.lanes[i]; l.capacityPerWidth() < healthy {
-			slowest, slowWidth = min(slowest, l.capacityPerWidth()), slowWidth+l.width
+			slowest = min(slowest, l.capacityPerWidth())
+			slowWidth += l.width
 			if l.queued > 0 {
 				since = min(since, l.queuedSince)
 			}
@@ -48,10 +51,12 @@ func (l *writeLane) capacityPerWidth() float64 { return max(l.capacity, backlog.
 func (s *Stream) healthyInflow(records float64) float64 {
 	healthy := max(records, backlog.Epsilon)
 	for range s.lanes { // Each round finds further lanes that cannot take the diverted records.
-		left, width := records, 1.0
+		left := records
+		width := 1.0
 		for i := range s.lanes {
 			if l := &s.lanes[i]; l.capacityPerWidth() < healthy {
-				left, width = left-l.capacity, width-l.width
+				left -= l.capacity
+				width -= l.width
 			}
 		}
 		if width < minLaneWidth || left/width <= healthy {

@@ -15,7 +15,8 @@ func TestMeanSlowPartitionWeight(t *testing.T) {
 	const batches = 100_000
 	random := rng.New(1, "test", "weights")
 	for _, n := range []int{1, 2, 5, 20, 100} {
-		queues, elapsed := make([]int, n), 0.0
+		queues := make([]int, n)
+		elapsed := 0.0
 		for queued := range batches {
 			longest := slices.Max(queues)
 			total := n*(longest+1) - queued

@@ -30,11 +30,14 @@ type writeLane struct {
 // apply applies a limit that covers the lane.
 func (l *writeLane) apply(limit *Limit) {
 	if rate := limit.MaxRecordsPerSecond * l.width / limit.RecordFraction; rate < l.maxRate {
-		l.maxRate, l.rateCause = rate, limit.Cause
-		l.hasSampledAckGap, l.hasSampledStalls = limit.HasSampledAckGap, limit.HasSampledStalls
+		l.maxRate = rate
+		l.rateCause = limit.Cause
+		l.hasSampledAckGap = limit.HasSampledAckGap
+		l.hasSampledStalls = limit.HasSampledStalls
 	}
 	if limit.BrokerDelay > l.brokerDelay {
-		l.brokerDelay, l.delayCause = limit.BrokerDelay, limit.Cause
+		l.brokerDelay = limit.BrokerDelay
+		l.delayCause = limit.Cause
 	}
 	l.slowsFetches = l.slowsFetches || limit.SlowsFetches
 }
@@ -136,7 +139,8 @@ func (s *Stream) distribute(step timespan.Span, records float64) {
 func (s *Stream) excessAndSpare(records, sharedQueue float64) (excess, spare float64) {
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		excess, spare = excess+l.excessInflow(sharedQueue), spare+l.spareCapacity(records, sharedQueue)
+		excess += l.excessInflow(sharedQueue)
+		spare += l.spareCapacity(records, sharedQueue)
 	}
 	return excess, spare
 }
@@ -193,10 +197,11 @@ func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool
 	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
-	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.Config.DeliveryTimeout.Seconds(),
-		float64(s.offered.Config.MaxInFlight)
-	perWave, excessRate :=
-		max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
+	seconds := step.To.Sub(step.From).Seconds()
+	timeout := s.offered.Config.DeliveryTimeout.Seconds()
+	inFlight := float64(s.offered.Config.MaxInFlight)
+	perWave := max(0, l.queued-l.capacity/seconds*timeout)
+	excessRate := (float64(s.offeredInStep*l.width) - l.capacity) / seconds
 	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
 		return 0
 	}

@@ -40,7 +40,8 @@ func (q *Queue) updateLimits(extra []Limit, rebuild bool) (nextChange sim.Time) 
 	rebuild = rebuild || len(q.activeLimits) < before
 	for ; len(q.futureLimits) > 0 && q.futureLimits[0].From <= q.now; q.futureLimits = q.futureLimits[1:] {
 		if l := q.futureLimits[0]; l.To > q.now {
-			q.activeLimits, rebuild = append(q.activeLimits, l), true
+			q.activeLimits = append(q.activeLimits, l)
+			rebuild = true
 		}
 	}
 	if rebuild {
@@ -71,15 +72,17 @@ const minLaneWidth = 1e-6
 // the queued records of the old lanes that it overlaps.
 func (s *Stream) rebuildLanes(limits []Limit) {
 	const usualCount = 32 // These arrays stay on the stack.
-	own, edges := make([]*Limit, 0, usualCount), append(make([]float64, 0, 2*usualCount+1), 1)
+	own := make([]*Limit, 0, usualCount)
+	edges := append(make([]float64, 0, 2*usualCount+1), 1)
 	for i := range limits {
 		if l := &limits[i]; l.StreamIndex == s.index {
-			own, edges = append(own, l),
-				append(edges, min(1, l.FractionOffset), min(1, l.FractionOffset+l.RecordFraction))
+			own = append(own, l)
+			edges = append(edges, min(1, l.FractionOffset), min(1, l.FractionOffset+l.RecordFraction))
 		}
 	}
 	slices.Sort(edges)
-	lanes, start := slices.Grow(s.spareLanes[:0], len(own)), 0.0
+	lanes := slices.Grow(s.spareLanes[:0], len(own))
+	start := 0.0
 	for _, end := range edges {
 		if end-start < minLaneWidth {
 			continue
@@ -94,7 +97,8 @@ func (s *Stream) rebuildLanes(limits []Limit) {
 		for i := range s.lanes {
 			lane.inherit(&s.lanes[i])
 		}
-		lanes, start = append(lanes, lane), end
+		lanes = append(lanes, lane)
+		start = end
 	}
 	s.lanes, s.spareLanes = lanes, s.lanes
 }
@@ -140,7 +144,8 @@ func (q *Queue) totalLimit(streams []recordstream.Stream, period timespan.Span) 
 			l := &q.streams[k].lanes[i]
 			rate = min(rate, l.maxRate/l.width)
 			if rate < slowest {
-				slowest, total.Cause = rate, l.rateCause
+				slowest = rate
+				total.Cause = l.rateCause
 			}
 		}
 		if math.IsInf(rate, 1) {

@@ -90,7 +90,8 @@ func New(c *Config) *Queue {
 		bisectionSteps: exactBisectionSteps,
 	}
 	q.outcome.OfferedRate, q.outcome.Cause, q.throttled = c.OfferedRate, new(breakdown.Cause), breakdown.CauseOf(wait.Throttled)
-	q.stepLength, q.loadEnd = q.shortestStep, c.OfferedRate.End()
+	q.stepLength = q.shortestStep
+	q.loadEnd = c.OfferedRate.End()
 	q.rateChanges = append(c.OfferedRate.Breakpoints(), q.warmupEnd, q.loadEnd)
 	for _, crash := range c.Crashes {
 		q.rateChanges = append(q.rateChanges, crash.From, min(crash.To, q.loadEnd))
@@ -136,7 +137,10 @@ func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 // UseCoarseSteps sets the range of the following steps, which still end where a rate or a limit changes, and lowers
 // their precision. It saves time in a run with very many queues.
 func (q *Queue) UseCoarseSteps(shortest, longest time.Duration) {
-	q.shortestStep, q.longestStep, q.stepLength, q.bisectionSteps = shortest, longest, shortest, coarseBisectionSteps
+	q.shortestStep = shortest
+	q.longestStep = longest
+	q.stepLength = shortest
+	q.bisectionSteps = coarseBisectionSteps
 }
 
 // AdvanceTo simulates the backlog until end, or until the load has ended and the backlog is empty.
@@ -147,7 +151,8 @@ func (q *Queue) AdvanceTo(end sim.Time, extra []Limit) {
 	for ; q.now < end && (q.now < q.loadEnd || q.heldRecords() > 0); rebuild = false {
 		until := min(end, q.updateLimits(extra, rebuild), q.now.Add(q.longestStep))
 		for len(q.rateChanges) > 0 && q.rateChanges[0] <= q.now {
-			q.rateChanges, q.stepLength = q.rateChanges[1:], q.shortestStep
+			q.rateChanges = q.rateChanges[1:]
+			q.stepLength = q.shortestStep
 		}
 		if len(q.rateChanges) > 0 {
 			until = min(until, q.rateChanges[0])

@@ -31,9 +31,11 @@ func (s *sendTimes) fractionSince(at sim.Time) float64 {
 	if s.count == 0 || at <= s.oldest() {
 		return 1
 	}
-	since, total := 0.0, 0.0
+	since := 0.0
+	total := 0.0
 	for _, c := range s.cohorts[:s.count] {
-		since, total = since+float64(c.records*c.FractionSince(at)), total+c.records
+		since += float64(c.records * c.FractionSince(at))
+		total += c.records
 	}
 	return since / max(total, backlog.Epsilon)
 }
@@ -66,9 +68,11 @@ func (s *sendTimes) add(added recordCohort) {
 	if s.count > 0 {
 		last := &s.cohorts[s.count-1]
 		// Compare the rates by cross-multiplying, because a span may be empty.
-		old, current := last.records*float64(added.To-added.From), added.records*float64(last.To-last.From)
+		old := last.records * float64(added.To-added.From)
+		current := added.records * float64(last.To-last.From)
 		if s.count == len(s.cohorts) || max(old, current) <= maxCohortRateRatio*min(old, current) {
-			last.To, last.records = added.To, last.records+added.records
+			last.To = added.To
+			last.records += added.records
 			return
 		}
 	}

@@ -14,7 +14,9 @@ import (
 
 // runStep simulates one step, in which the limits are constant.
 func (q *Queue) runStep(step timespan.Span) {
-	seconds, offered, heldBefore := step.To.Sub(step.From).Seconds(), 0.0, q.heldRecords()
+	seconds := step.To.Sub(step.From).Seconds()
+	offered := 0.0
+	heldBefore := q.heldRecords()
 	for k := range q.streams {
 		s := &q.streams[k]
 		s.offeredInStep = s.offered.RecordsBetween(step.From, step.To)
@@ -28,9 +30,11 @@ func (q *Queue) runStep(step timespan.Span) {
 		}
 		for i := range s.lanes {
 			l := &s.lanes[i]
-			l.capacity, l.capacityCause = l.maxRate*seconds, l.rateCause
+			l.capacity = l.maxRate * seconds
+			l.capacityCause = l.rateCause
 			if own := allowed * s.share * l.width; s.share > 0 && own < l.capacity {
-				l.capacity, l.capacityCause = own, q.throttled
+				l.capacity = own
+				l.capacityCause = q.throttled
 			}
 		}
 	}
@@ -59,7 +63,8 @@ func (q *Queue) headCause() (head *breakdown.Cause) {
 	for k := range q.streams {
 		for i := range q.streams[k].lanes {
 			if l := &q.streams[k].lanes[i]; l.delay > oldest && l.cause(q.isFull) != nil {
-				oldest, head = l.delay, l.cause(q.isFull)
+				oldest = l.delay
+				head = l.cause(q.isFull)
 			}
 		}
 	}
@@ -77,10 +82,12 @@ func (q *Queue) admitRecords(step timespan.Span, offered float64) (created times
 	created = timespan.Span{From: q.blockedSince, To: min(step.To, q.loadEnd)}
 	q.isFull = !q.tryAdmit(step, waiting)
 	if !q.isFull {
-		q.blockedRecords, q.blockedSince = 0, step.To
+		q.blockedRecords = 0
+		q.blockedSince = step.To
 		return created
 	}
-	admitted, tooMany := 0.0, waiting
+	admitted := 0.0
+	tooMany := waiting
 	for range q.bisectionSteps {
 		if middle := (admitted + tooMany) / 2; q.tryAdmit(step, middle) {
 			admitted = middle
@@ -101,7 +108,8 @@ func (q *Queue) admitRecords(step timespan.Span, offered float64) (created times
 				return q.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.To) <= q.blockedRecords
 			})))
 	}
-	q.blockedSince, created.To = oldest, min(created.To, oldest)
+	q.blockedSince = oldest
+	created.To = min(created.To, oldest)
 	return created
 }
 
@@ -124,7 +132,8 @@ func (q *Queue) tryAdmit(step timespan.Span, records float64) bool {
 // brokers accept.
 func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 	s.acceptedInStep = 0
-	sample, isMeasured := recordstream.DelaySample{Span: step}, step.From >= q.warmupEnd
+	sample := recordstream.DelaySample{Span: step}
+	isMeasured := step.From >= q.warmupEnd
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		before := l.delay
@@ -141,7 +150,8 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.AddRecords(before, l.delay, accepted)
-			sample.Longest, sample.HasSlowFetches = max(sample.Longest, before, l.delay), sample.HasSlowFetches ||
+			sample.Longest = max(sample.Longest, before, l.delay)
+			sample.HasSlowFetches = sample.HasSlowFetches ||
 				l.slowsFetches
 		}
 	}
@@ -159,8 +169,8 @@ func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span
 	q.outcome.AddExpired(expired, step.To)
 	s.outcomes.Expired += expired
 	if s.rules.Expiry == clientrules.ExpireOnTimer && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
-		l.expiringFor, q.outcome.PhantomRecords =
-			l.expiringFor+step.To.Sub(step.From), q.outcome.PhantomRecords+accepted
+		l.expiringFor += step.To.Sub(step.From)
+		q.outcome.PhantomRecords += accepted
 		s.outcomes.Phantom += accepted
 	} else {
 		l.expiringFor = 0

@@ -69,7 +69,8 @@ func (s *Stream) OfferedRecords(period timespan.Span) float64 {
 
 // TakeAccepted returns how many records the brokers have accepted since the last call.
 func (s *Stream) TakeAccepted() (records float64) {
-	records, s.acceptedSinceCharge = s.acceptedSinceCharge, 0
+	records = s.acceptedSinceCharge
+	s.acceptedSinceCharge = 0
 	return records
 }
 

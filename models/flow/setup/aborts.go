@@ -30,10 +30,12 @@ func AbortedFractionSkippedBy(s *recordstream.Stream, spec *scenario.Spec, g *sc
 // model, they count as delivered only if the topic has consumers and all of them read uncommitted
 // records.
 func (p *Scenario) LosesAbortedRecords(topic int) bool {
-	read, committed := false, false
+	read := false
+	committed := false
 	for g := range p.Spec.Groups {
 		if group := &p.Spec.Groups[g]; slices.Contains(group.Topics, topic) {
-			read, committed = true, committed || group.Config.ReadCommitted
+			read = true
+			committed = committed || group.Config.ReadCommitted
 		}
 	}
 	return !read || committed

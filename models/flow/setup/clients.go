@@ -28,7 +28,8 @@ type Client struct {
 // memory in whole batches (BufferPool.java, batch.size) and fills them with compressed records. kgo
 // counts uncompressed records.
 func (cl *Client) BufferCapacityRecords() float64 {
-	c, size := &cl.Spec.Config, float64(max(1, cl.Spec.RecordSize.Mean))
+	c := &cl.Spec.Config
+	size := float64(max(1, cl.Spec.RecordSize.Mean))
 	if clientrules.ProducerOf(cl.Spec.Client).AllocatesBatches && float64(c.BatchSize) > size {
 		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * RecordsPerFullBatch(cl.Spec)
 	}
@@ -52,7 +53,8 @@ func (p *Scenario) SetProducerRate(producer int, curve *workload.Curve) {
 // was computed for the previous rate.
 func (cl *Client) SetRateOf(producer int, curve *workload.Curve) {
 	if cl.ProducerIndex == producer {
-		cl.RateCurve, cl.Backlog = curve, nil
+		cl.RateCurve = curve
+		cl.Backlog = nil
 	}
 }
 

@@ -19,7 +19,8 @@ func topologicalGroupOrder(spec *scenario.Spec, standbyGroups scenario.StandbyGr
 			forwardersByTopic[*to] = append(forwardersByTopic[*to], g)
 		}
 	}
-	order, seen := make([]int, 0, len(spec.Groups)), make([]bool, len(spec.Groups))
+	order := make([]int, 0, len(spec.Groups))
+	seen := make([]bool, len(spec.Groups))
 	var visit func(g int)
 	visit = func(g int) {
 		if seen[g] {
@@ -50,13 +51,16 @@ func (p *Scenario) addForwardedStreams() {
 		}
 		for _, t := range p.Spec.Groups[g].Topics {
 			for i := range p.Streams {
-				source, group := &p.Streams[i], &p.Spec.Groups[g]
+				source := &p.Streams[i]
+				group := &p.Spec.Groups[g]
 				if source.TopicIndex != t {
 					continue
 				}
 				read := (1 - AbortedFractionSkippedBy(source, p.Spec, group)) * retry.ForwardedFraction(group)
 				s := p.NewStream(source.ProducerIndex, *to, read*source.FractionOfProducerRate, source.RateCurve())
-				s.ProducerClientIndex, s.ForwardingGroupIndex, s.SourceStreamIndex = NoIndex, g, i
+				s.ProducerClientIndex = NoIndex
+				s.ForwardingGroupIndex = g
+				s.SourceStreamIndex = i
 				s.Config = &group.Writer.Config
 				s.MeanRecordBytes = recordstream.CompressedSize(&p.Spec.Producers[s.ProducerIndex], s.Config)
 				s.CopyActiveAndDropPeriods(source)
@@ -97,7 +101,8 @@ func (run *Run) OriginalStreamOf(s *recordstream.Stream) *recordstream.Stream {
 func (p *Scenario) PooledForwardingDepth() (deepest int) {
 	depthByTopic := make([]int, len(p.Spec.Topics))
 	for _, i := range p.groupSimulationOrder {
-		g, depth := &p.Spec.Groups[i], 0
+		g := &p.Spec.Groups[i]
+		depth := 0
 		for _, t := range g.Topics {
 			depth = max(depth, depthByTopic[t])
 		}

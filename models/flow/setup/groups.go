@@ -37,7 +37,8 @@ func (run *Run) GroupPartitionCount(group int) (n int) {
 func (run *Run) GroupsConsuming(topic, partition int) iter.Seq2[int, int32] {
 	return func(yield func(int, int32) bool) {
 		for _, g := range run.groupIndexesByTopic[topic] {
-			topics, index := run.Spec.Groups[g].Topics, partition
+			topics := run.Spec.Groups[g].Topics
+			index := partition
 			for _, t := range topics[:slices.Index(topics, topic)] {
 				index += run.Spec.Topics[t].Partitions
 			}

@@ -32,7 +32,8 @@ func newRackLayout(spec *scenario.Spec) RackLayout {
 		if spec.RoundTripTime(location, cluster) > 0 {
 			return nil
 		}
-		s, pods := make(RackSpread, len(l.Names[cluster])+1), min(max(1, pods), maxCountedPods)
+		s := make(RackSpread, len(l.Names[cluster])+1)
+		pods = min(max(1, pods), maxCountedPods)
 		for n := range pods {
 			rack := slices.Index(l.Names[cluster], spec.Clusters[cluster].ClientRack(zones, n, n))
 			s[(rack+len(s))%len(s)] += 1 / float64(pods)

@@ -18,7 +18,8 @@ func withoutRelayTimeouts(spec *scenario.Spec) *scenario.Spec {
 	out.Producers = slices.Clone(spec.Producers)
 	for i := range out.Producers {
 		if p := &out.Producers[i]; p.HasOutbox {
-			p.Config.DeliveryTimeout, p.Config.MaxBlock = scenario.Forever, scenario.Forever
+			p.Config.DeliveryTimeout = scenario.Forever
+			p.Config.MaxBlock = scenario.Forever
 		}
 	}
 	return &out

@@ -60,7 +60,8 @@ func (p *Scenario) addProducerStreams(producer, topic int, part float64) {
 			continue
 		}
 		s := p.NewStream(producer, t, part, p.Clients[producer].RateCurve)
-		s.SourceStreamIndex, s.ProducerClientIndex = primary, p.clientIndexFor(producer, p.Spec.Topics[t].Cluster)
+		s.SourceStreamIndex = primary
+		s.ProducerClientIndex = p.clientIndexFor(producer, p.Spec.Topics[t].Cluster)
 		s.IsRerouted = config.Standby != nil || len(periods) > 1 || t != topic
 		if s.IsRerouted {
 			for _, l := range periods {

@@ -39,9 +39,12 @@ type Run struct {
 
 // Start prepares the replication with the given number: it draws the random faults and places the replicas.
 func (run *Run) Start(ctx context.Context, p *Scenario, sampler *impact.Sampler, number int) {
-	run.Ctx, run.Sampler, run.Seed = ctx, sampler, rng.DeriveSeed(p.Spec.Seed, uint64(number))
+	run.Ctx = ctx
+	run.Sampler = sampler
+	run.Seed = rng.DeriveSeed(p.Spec.Seed, uint64(number))
 	run.progress = runProgress{run: ctx, stage: ctx}
-	run.Scenario, run.Streams = new(*p), slices.Clone(p.Streams)
+	run.Scenario = new(*p)
+	run.Streams = slices.Clone(p.Streams)
 	run.Spec = failures.SampleRandomFaults(p.Spec, run.Seed)
 	run.Cluster = topology.New(run.Spec, run.Seed)
 }
@@ -62,7 +65,10 @@ func (run *Run) ChooseSample(key string, at sim.Time, random *rng.Stream) int {
 func (run *Run) ApplyTopicFaults() { run.Spec = run.Cluster.ApplyTopicFaults(run.Spec, run.Seed) }
 
 // Detach makes the record streams and warnings of a copy independent of its original.
-func (run *Run) Detach() { run.Streams, run.warnings = slices.Clone(run.Streams), nil }
+func (run *Run) Detach() {
+	run.Streams = slices.Clone(run.Streams)
+	run.warnings = nil
+}
 
 // Warn adds warnings to the run.
 func (run *Run) Warn(warnings ...diag.Warning) { run.warnings = append(run.warnings, warnings...) }

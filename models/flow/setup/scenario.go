@@ -69,7 +69,9 @@ func New(
 ) *Scenario {
 	configured, spec := spec.Producers, withoutRelayTimeouts(spec)
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
-	layout, paths, ends := tally.NewTimeSeriesLayout(spec), spec.Paths(), spec.PipelineEnds()
+	layout := tally.NewTimeSeriesLayout(spec)
+	paths := spec.Paths()
+	ends := spec.PipelineEnds()
 	spec, standbyGroups := spec.WithStandbyGroups()
 	p := &Scenario{
 		Spec: spec, StandbyGroups: standbyGroups, PartitionShareCache: keyShares, SeriesLayout: layout, Racks: newRackLayout(spec),

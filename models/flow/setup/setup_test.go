@@ -44,7 +44,8 @@ func TestForwardedRecordsReachEachTopicOfAChain(t *testing.T) {
 
 func TestRunsDoNotChangeTheirScenarioOrEachOther(t *testing.T) {
 	t.Parallel()
-	shared, hour := flowtest.NewScenario(flowtest.ParseSpec(t, chainScenario)), sim.Time(time.Hour)
+	shared := flowtest.NewScenario(flowtest.ParseSpec(t, chainScenario))
+	hour := sim.Time(time.Hour)
 	var run setup.Run
 	run.Start(t.Context(), shared, nil, 0)
 	run.Streams[0].DropPeriods = []timespan.Span{{To: hour / 2}}

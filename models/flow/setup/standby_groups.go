@@ -21,7 +21,8 @@ func (p *Scenario) StreamsOfGroup(group int) (streams []int) {
 // CopyOnStandby returns the stream in which a standby group finds the records of a stream that the original group
 // consumes, or NoIndex. Both have the same records in the same order, so equal counts stand for equal records.
 func (p *Scenario) CopyOnStandby(x *scenario.StandbyGroup, stream int) int {
-	origin, position := p.fullyCopiedStreamOf(stream), slices.Index(p.Spec.Groups[x.Group].Topics, p.Streams[stream].TopicIndex)
+	origin := p.fullyCopiedStreamOf(stream)
+	position := slices.Index(p.Spec.Groups[x.Group].Topics, p.Streams[stream].TopicIndex)
 	for _, i := range p.StreamIndexesByTopic[x.Topics[position]] {
 		if origin != NoIndex && p.fullyCopiedStreamOf(i) == origin {
 			return i

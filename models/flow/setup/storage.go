@@ -73,7 +73,8 @@ func uploadDiskReadShares(spec *scenario.Spec) (shares []float64) {
 	if !spec.HasTieredStorage() {
 		return nil
 	}
-	rates, written := spec.PartitionWriteRatesByTopic(0), make([]float64, len(spec.Clusters))
+	rates := spec.PartitionWriteRatesByTopic(0)
+	written := make([]float64, len(spec.Clusters))
 	for i, rate := range rates {
 		t := &spec.Topics[i]
 		written[t.Cluster] += rate * float64(t.Partitions*t.ReplicationFactor) / float64(len(spec.Clusters[t.Cluster].Brokers))

@@ -18,7 +18,8 @@ import (
 func (run *Run) WriterOf(s *recordstream.Stream) wait.Origin {
 	o := run.OriginOf(s.ProducerIndex, s.TopicIndex)
 	if s.ForwardingGroupIndex != NoIndex {
-		o.Producer, o.Group = "", run.Spec.Groups[s.ForwardingGroupIndex].Name
+		o.Producer = ""
+		o.Group = run.Spec.Groups[s.ForwardingGroupIndex].Name
 	}
 	return o
 }

@@ -62,17 +62,20 @@ func newCapacityPlan(spec *scenario.Group, partitions int) capacityPlan {
 
 // assign adds a member to a partition, or removes it.
 func (c *capacityPlan) assign(v *rebalance.OwnershipChange) {
-	x, m := &c.partitions[v.Partition], &c.members[v.Member]
+	x := &c.partitions[v.Partition]
+	m := &c.members[v.Member]
 	x.members = slices.DeleteFunc(x.members, func(i int32) bool { return i == v.Member })
 	m.partitions = slices.DeleteFunc(m.partitions, func(p int32) bool { return p == v.Partition })
 	if v.IsAssignment {
-		x.members, m.partitions = append(x.members, v.Member), append(m.partitions, v.Partition)
+		x.members = append(x.members, v.Member)
+		m.partitions = append(m.partitions, v.Partition)
 	}
 }
 
 // setRate sets the records per second that a member can process in a step of the given seconds.
 func (c *capacityPlan) setRate(member int32, rate, seconds float64) {
-	c.members[member].rate, c.members[member].spare = rate, rate*seconds
+	c.members[member].rate = rate
+	c.members[member].spare = rate * seconds
 }
 
 // setDemand sets the records that wait and arrive in a partition. It delivers none unless plan follows.
@@ -98,16 +101,24 @@ func FetchesInWindow(config *scenario.ShareConfig, fetchRecords float64) float64
 // plan determines how many deliveries a partition with workers can use in a step, and returns the duration of
 // a poll. Its in-flight window has room for a limited number of fetches, and any further members are idle.
 func (c *capacityPlan) plan(p int32, f fetchPlan, seconds float64) (pollSeconds float64) {
-	x, config := &c.partitions[p], &c.spec.Config.Share
-	members, rate, slowest, fetches := 0.0, 0.0, math.Inf(1), 0.0
+	x := &c.partitions[p]
+	config := &c.spec.Config.Share
+	members := 0.0
+	rate := 0.0
+	slowest := math.Inf(1)
+	fetches := 0.0
 	for _, i := range x.members {
 		if m := &c.members[i]; m.rate > 0 {
-			members, rate, slowest = members+1, rate+m.rate, min(slowest, m.rate)
+			members++
+			rate += m.rate
+			slowest = min(slowest, m.rate)
 			fetches += float64(min(len(m.partitions), f.maxPerMember))
 		}
 	}
-	x.pollRecords, x.hasStalledBatch = f.records, f.isStalledBatch
-	fetchesInWindow, pollSeconds := FetchesInWindow(config, x.pollRecords), x.pollRecords*members/rate
+	x.pollRecords = f.records
+	x.hasStalledBatch = f.isStalledBatch
+	fetchesInWindow := FetchesInWindow(config, x.pollRecords)
+	pollSeconds = x.pollRecords * members / rate
 	x.workers = min(members, fetchesInWindow)
 	x.deliveriesPerRecord = share.ExpectedDeliveries(config, x.pollRecords, members/rate, fetches/members)
 	// The window moves on when its oldest fetch is acknowledged, or the lock of a slow member expires.
@@ -130,7 +141,8 @@ func (c *capacityPlan) plan(p int32, f fetchPlan, seconds float64) (pollSeconds 
 func (c *capacityPlan) allocate(locks lockList, now sim.Time, canFetch func(member, p int32) bool) {
 	for _, l := range locks {
 		if x := &c.partitions[l.partition]; l.isHeld(now) && max(0, l.room) < x.wanted {
-			x.wanted, x.limit = max(0, l.room), InFlightWindow
+			x.wanted = max(0, l.room)
+			x.limit = InFlightWindow
 		}
 	}
 	const maxRounds = 10 // each round satisfies a partition of a member or uses up the member's capacity
@@ -146,7 +158,8 @@ func (c *capacityPlan) allocate(locks lockList, now sim.Time, canFetch func(memb
 // that want more. It reports whether any member had something to offer.
 func (c *capacityPlan) offer(maxPartitions int, canFetch func(member, p int32) bool) (hasOffers bool) {
 	for i := range c.members {
-		m, wanting := &c.members[i], 0.0
+		m := &c.members[i]
+		wanting := 0.0
 		m.offer = 0
 		if m.spare <= backlog.Epsilon || len(m.partitions) > maxPartitions {
 			continue
@@ -157,7 +170,8 @@ func (c *capacityPlan) offer(maxPartitions int, canFetch func(member, p int32) b
 			}
 		}
 		if wanting > 0 {
-			m.offer, hasOffers = m.spare/wanting, true
+			m.offer = m.spare / wanting
+			hasOffers = true
 		}
 	}
 	for p := 0; hasOffers && p < len(c.partitions); p++ {
@@ -167,7 +181,8 @@ func (c *capacityPlan) offer(maxPartitions int, canFetch func(member, p int32) b
 }
 
 func (c *capacityPlan) takeOffers(p int32, canFetch func(member, p int32) bool) {
-	x, offered := &c.partitions[p], 0.0
+	x := &c.partitions[p]
+	offered := 0.0
 	for _, i := range x.members {
 		if canFetch == nil || canFetch(i, p) {
 			offered += c.members[i].offer
@@ -177,7 +192,8 @@ func (c *capacityPlan) takeOffers(p int32, canFetch func(member, p int32) bool) 
 	if taken <= 0 {
 		return
 	}
-	x.wanted, x.delivered = x.wanted-taken, x.delivered+taken/x.deliveriesPerRecord
+	x.wanted -= taken
+	x.delivered += taken / x.deliveriesPerRecord
 	for _, i := range x.members {
 		if canFetch == nil || canFetch(i, p) {
 			c.members[i].spare -= c.members[i].offer * taken / offered

@@ -45,7 +45,8 @@ type collapseSampler func(at sim.Time) (*impact.ShareCollapse, error)
 // newCollapseSampler returns the sampler of a group. A sample has one topic and all of the group's members, so
 // the busiest topic carries the load of all topics in it. peakRate returns the peak of one partition.
 func newCollapseSampler(run *setup.Run, group int, peakRate func(topic int) unit.Rate) collapseSampler {
-	g, topics := &run.Spec.Groups[group], run.Spec.Topics
+	g := &run.Spec.Groups[group]
+	topics := run.Spec.Topics
 	load := func(t int) float64 { return float64(peakRate(t)) * float64(topics[t].Partitions) }
 	busiest := slices.MaxFunc(g.Topics, func(a, b int) int {
 		return cmp.Or(cmp.Compare(load(a), load(b)), cmp.Compare(topics[b].Name, topics[a].Name))
@@ -103,7 +104,8 @@ func (c *collapseTimer) advance(now sim.Time, rate float64, backlogOf func(p int
 		x := &c.partitions[p]
 		x.elapsedFraction += interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds()
 		if x.elapsedFraction >= 1 {
-			collapsed, *x = append(collapsed, p), collapseProgress{sampleIndex: x.sampleIndex + 1, extraTime: c.random.Exp()}
+			collapsed = append(collapsed, p)
+			*x = collapseProgress{sampleIndex: x.sampleIndex + 1, extraTime: c.random.Exp()}
 		}
 	}
 	return collapsed, timespan.Scale(time.Second, sample.BacklogRecords*float64(len(c.partitions))/rate)

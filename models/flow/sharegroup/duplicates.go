@@ -37,7 +37,9 @@ func (s *Group) CountBaselineRecords(baselines []baseline.Weighted) {
 	if s == nil {
 		return
 	}
-	duplicates, held, duration := 0.0, 0.0, backlog.Epsilon
+	duplicates := 0.0
+	held := 0.0
+	duration := backlog.Epsilon
 	for _, b := range baselines {
 		s.outOfOrder += float64(b.RecordCount * b.Baseline.OutOfOrderFraction)
 		duplicates += float64(b.RecordCount * b.Baseline.DuplicateFraction)
@@ -58,7 +60,8 @@ func (s *Group) CountBaselineRecords(baselines []baseline.Weighted) {
 // countExpiredLocks counts the duplicates of a step. No lock expires until polls have been too long for a
 // whole lock duration, but the batch of a write stall is repeated in full.
 func (s *Group) countExpiredLocks(p int32, length time.Duration) {
-	step, duration := &s.capacity.partitions[p], &s.expiryDurations[p]
+	step := &s.capacity.partitions[p]
+	duration := &s.expiryDurations[p]
 	*duration += length
 	if step.deliveriesPerRecord <= 1 {
 		*duration = 0
@@ -74,7 +77,9 @@ func (s *Group) countExpiredLocks(p int32, length time.Duration) {
 // its speed. If it needs c seconds for its fetches, it is at a random point of them, and holds
 // (c − lock duration)² / 2c seconds of such records on average.
 func (s *Group) countRestOfExpiredPolls(member int32) {
-	m, lock, held := &s.capacity.members[member], s.spec.Config.Share.LockDuration, 0.0
+	m := &s.capacity.members[member]
+	lock := s.spec.Config.Share.LockDuration
+	held := 0.0
 	for _, p := range s.fetchedPartitions(member) {
 		if s.expiryDurations[p] >= lock {
 			held += s.capacity.partitions[p].pollRecords
@@ -89,7 +94,8 @@ func (s *Group) countRestOfExpiredPolls(member int32) {
 // waits until its acknowledgement fails, and then acquires the oldest available records. Each record is therefore
 // processed once for each delivery that the limit allows (completeShareStateRequest in models/batch).
 func (s *Group) countFailedAcknowledgements(p int32, next sim.Time) {
-	now, failing := s.core.Now(), time.Duration(0)
+	now := s.core.Now()
+	failing := time.Duration(0)
 	for _, w := range s.failingWrites[p] {
 		failing = max(failing, min(w.To, next).Sub(max(w.From, now)))
 	}

@@ -34,7 +34,8 @@ func (s *Group) addStalledBatches(stalls []effects.StreamStall) {
 		if p < 0 || perChoice == 0 || stall.RecordFraction == 0 {
 			continue
 		}
-		producer, share := &run.Spec.Producers[stream.ProducerIndex], stream.RecordFractionOfPartition(stall.PartitionNumber)
+		producer := &run.Spec.Producers[stream.ProducerIndex]
+		share := stream.RecordFractionOfPartition(stall.PartitionNumber)
 		// One instance sends these records to all partitions.
 		sent := min(stall.To.Sub(stall.From), stream.Config.DeliveryTimeout).Seconds() / perRecord
 		if stall.KeepsLeader { // The batches that the instance can still send keep their usual size.
@@ -59,7 +60,8 @@ func (s *Group) nextBatchRecords(p int32) float64 {
 // fetchSize returns how many records one fetch acquires from a partition: a batch while the group
 // keeps up, and up to max.poll.records of a backlog.
 func (s *Group) fetchSize(p int32) float64 {
-	config, x := &s.spec.Config.Share, &s.capacity.partitions[p]
+	config := &s.spec.Config.Share
+	x := &s.capacity.partitions[p]
 	limit := min(s.config.MaxPollRecords, float64(config.MaxRecordLocks))
 	batch := s.nextBatchRecords(p)
 	if !config.RecordLimit {
@@ -107,7 +109,8 @@ func (s *Group) ProcessedInOpenPolls(p int32) float64 {
 
 // advancePolls adds the deliveries of a step to a partition's polls, and ends those that are complete.
 func (s *Group) advancePolls(p int32) {
-	polls, step := &s.openPolls[p], &s.capacity.partitions[p]
+	polls := &s.openPolls[p]
+	step := &s.capacity.partitions[p]
 	if polls.processedRecords == 0 {
 		polls.records = min(step.pollRecords*s.concurrentPolls(p), step.backlog)
 		if polls.records <= s.EvenThroughput(p)*s.config.ShortestStep.Seconds() { // Steps cannot time polls this short.

@@ -77,10 +77,12 @@ func New(core Core, config Config) *Group {
 // Prepare takes in the faults and stalls of the run, and enables collapses. It returns the outages in which the
 // group's state cannot be written.
 func (s *Group) Prepare(in Input) []effects.ReadOutage {
-	run, index := s.config.Run, s.config.GroupIndex
+	run := s.config.Run
+	index := s.config.GroupIndex
 	state := findStateOutages(run, in.Incidents, in.BrokerFaults, index, s.utilizationBefore)
 	sample := newCollapseSampler(run, index, in.PeakPartitionRate)
-	s.failingWrites, s.collapse = state.failingWrites, newCollapseTimer(run.Seed, s.spec.Name, len(s.partitions), sample)
+	s.failingWrites = state.failingWrites
+	s.collapse = newCollapseTimer(run.Seed, s.spec.Name, len(s.partitions), sample)
 	s.addStalledBatches(in.WriteStalls)
 	return state.readOutages
 }

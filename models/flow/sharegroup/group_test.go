@@ -41,7 +41,9 @@ func TestPausedMemberStallsItsPartitionUntilItsLockExpires(t *testing.T) {
 	t.Parallel()
 	spec := flowtest.ParseSpec(t, flowtest.OneHourScenario, "topics.t.partitions", "1")
 	limits := &spec.Groups[0].Config.Share
-	limits.MaxRecordLocks, limits.LockDuration, limits.DeliveryLimit = 2000, 30*time.Second, 5
+	limits.MaxRecordLocks = 2000
+	limits.LockDuration = 30 * time.Second
+	limits.DeliveryLimit = 5
 	core := new(backloggedCore)
 	group := New(core, Config{Run: flowtest.NewRun(spec), BatchRecords: 1, MaxPollRecords: 10, ShortestStep: time.Second})
 	for member := range int32(2) {

@@ -102,7 +102,8 @@ func (s *Group) OnConnectivityChange() {
 
 // holdLocksDuring locks a member's records of one partition, if the member's stall begins now.
 func (s *Group) holdLocksDuring(stall timespan.Span, member, p int32) {
-	now, middle := s.core.Now(), stall.From+(stall.To-stall.From)/2
+	now := s.core.Now()
+	middle := stall.From + (stall.To-stall.From)/2
 	canFetch := func(other int32) bool { return s.core.CanFetch(other, p, middle) }
 	if stall.From != now || stall.To <= now || !s.core.IsWorking(member) ||
 		!slices.ContainsFunc(s.capacity.partitions[p].members, canFetch) {
@@ -148,7 +149,8 @@ func (s *Group) drawFetchSuccess(member, p int32) bool {
 
 // drawArrivalRate returns the rate per second at which the next record reaches a partition.
 func (s *Group) drawArrivalRate(p int32) (rate float64) {
-	run, x := s.config.Run, s.partitions[p]
+	run := s.config.Run
+	x := s.partitions[p]
 	for _, i := range run.StreamIndexesByTopic[x.topic] {
 		rate += drawStreamRate(run.Spec, &run.Streams[i], x.number, s.core.Now(), s.config.Random)
 	}
@@ -159,7 +161,8 @@ func (s *Group) drawArrivalRate(p int32) (rate float64) {
 // keys, it depends on whether an instance is writing to the partition or has yet to choose it.
 func drawStreamRate(spec *scenario.Spec, s *recordstream.Stream, partition int, at sim.Time, random *rng.Stream) float64 {
 	perChoice, perRecord := batching.SecondsPerChoice(spec, s, at)
-	instances, share := float64(spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
+	instances := float64(spec.Producers[s.ProducerIndex].Instances)
+	share := s.RecordFractionOfPartition(partition)
 	if perChoice <= perRecord {
 		return s.RateAt(at) * share
 	}

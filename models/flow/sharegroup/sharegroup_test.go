@@ -17,7 +17,9 @@ import (
 func TestCapacityGoesWhereRecordsWait(t *testing.T) {
 	t.Parallel()
 	spec := &scenario.Group{Members: 2}
-	spec.Config.Share.MaxRecordLocks, spec.Config.Share.LockDuration, spec.Config.Share.DeliveryLimit = 2000, time.Minute, 5
+	spec.Config.Share.MaxRecordLocks = 2000
+	spec.Config.Share.LockDuration = time.Minute
+	spec.Config.Share.DeliveryLimit = 5
 	for _, c := range []struct {
 		name          string
 		waiting, want [2]float64

@@ -30,7 +30,8 @@ type stateOutages struct {
 func findStateOutages(
 	run *setup.Run, sampled *incidents.Stage, all []faults.BrokerFault, group int, busyFraction func(at sim.Time) float64,
 ) stateOutages {
-	g, out := &run.Spec.Groups[group], stateOutages{failingWrites: make([][]timespan.Span, run.GroupPartitionCount(group))}
+	g := &run.Spec.Groups[group]
+	out := stateOutages{failingWrites: make([][]timespan.Span, run.GroupPartitionCount(group))}
 	if len(all) == 0 {
 		return out
 	}
@@ -46,7 +47,8 @@ func findStateOutages(
 			isBelowMinISR := cause == wait.TooFewReplicas
 			// If the fault also stops the partition's high watermark, only a poll in progress is left to
 			// acknowledge until the broker is fenced. Later writes wait only below the state's min ISR.
-			own, end := run.Cluster.ReplicasOf(x.topic, x.number), b.At.Add(stall)
+			own := run.Cluster.ReplicasOf(x.topic, x.number)
+			end := b.At.Add(stall)
 			isIdle := slices.ContainsFunc(own, isStopped) && !isBelowMinISR && random.Float64() >= busy
 			outage := effects.ReadOutage{
 				From: b.At, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: end}},

@@ -35,7 +35,9 @@ func (s *Group) Step(next sim.Time, maxRate float64) (isLimited bool) {
 
 // deliver drains the backlog of a partition that can be read, and counts the repeated and reordered records.
 func (s *Group) deliver(p int32, next sim.Time) {
-	now, x, step := s.core.Now(), s.core.PartitionState(p), &s.capacity.partitions[p]
+	now := s.core.Now()
+	x := s.core.PartitionState(p)
+	step := &s.capacity.partitions[p]
 	if !x.IsServed || step.isStalled() && !s.core.CanFetch(x.Owner, p, now) {
 		return
 	}
@@ -52,7 +54,8 @@ func (s *Group) EndBacklog(p int32) bool {
 		return false
 	}
 	s.capacity.clearBacklog(p)
-	s.expiryDurations[p], s.openPolls[p] = 0, openPolls{}
+	s.expiryDurations[p] = 0
+	s.openPolls[p] = openPolls{}
 	return true
 }
 

@@ -48,7 +48,8 @@ func (st *Stage) findSwitchTimes(outages []PrimaryOutage) []PrimaryOutage {
 			}
 			active := timespan.Intersect([]timespan.Span{o.Span}, s.ActivePeriods)
 			if len(active) > 0 && active[0].From < o.SwitchedAt {
-				o.StandbyStream, o.SwitchedAt = k, active[0].From
+				o.StandbyStream = k
+				o.SwitchedAt = active[0].From
 			}
 		}
 	}
@@ -71,7 +72,8 @@ func (st *Stage) MirrorsToStandby(o *PrimaryOutage) []int {
 
 // LeadsToStandby reports whether a group in the primary cluster is on a route from the primary topic to the standby's cluster.
 func (st *Stage) LeadsToStandby(o *PrimaryOutage, group int) bool {
-	g, topic := &st.Spec.Groups[group], st.Streams[o.PrimaryStream].TopicIndex
+	g := &st.Spec.Groups[group]
+	topic := st.Streams[o.PrimaryStream].TopicIndex
 	return o.StandbyStream != setup.NoIndex && g.Cluster == st.Spec.Topics[topic].Cluster &&
 		st.ForwardsTo(group, st.Spec.Topics[st.Streams[o.StandbyStream].TopicIndex].Cluster) &&
 		slices.ContainsFunc(st.Spec.TopicsReachedFrom(topic), func(t int) bool { return slices.Contains(g.Topics, t) })

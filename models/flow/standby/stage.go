@@ -72,7 +72,8 @@ func failbackTime(stalls producers.WriteStalls, since sim.Time, healthy time.Dur
 		stable = true
 		for _, x := range stalls {
 			if x.From < since.Add(healthy) && x.To > since {
-				since, stable = x.To, false
+				since = x.To
+				stable = false
 			}
 		}
 	}

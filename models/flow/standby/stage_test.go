@@ -67,7 +67,8 @@ func TestProducerFailsOverAndBack(t *testing.T) {
 
 func TestWritesResumeWhenTheStandbyIsAvailable(t *testing.T) {
 	t.Parallel()
-	primary, standby := flowtest.Seconds(600, 1200), flowtest.Seconds(500, 700)
+	primary := flowtest.Seconds(600, 1200)
+	standby := flowtest.Seconds(500, 700)
 	st := simulate(t, flowtest.WriteStall(0, 1, primary), flowtest.WriteStall(1, 1, standby))
 	outages := st.PrimaryOutages()
 	if len(outages) != 1 || outages[0].Span != primary || outages[0].SwitchedAt != primary.From.Add(30*time.Second) {

@@ -43,9 +43,11 @@ func (c *Changelog) sizeAndRate(now sim.Time, maxRate float64, members int) (byt
 	sizes, rates, writeRate := c.logSizes(now), c.run.PartitionWriteRates(now), 0.0
 	for n := range c.run.Spec.Topics[c.topic].Partitions {
 		p := c.run.Cluster.FirstPartition(c.topic) + n
-		bytes, writeRate = bytes+sizes[p], writeRate+rates[p]
+		bytes += sizes[p]
+		writeRate += rates[p]
 	}
-	mean, leaders := c.meanLoadOf(c.leaders[0]), float64(len(c.leaders))
+	mean := c.meanLoadOf(c.leaders[0])
+	leaders := float64(len(c.leaders))
 	h, regular := mean.Hardware, mean.TrafficAt(now, len(mean.Brokers))
 	uncached := max(0, 1-float64(h.PageCache)*writeRate/max(1, regular.DiskWrite)/max(1, bytes))
 	const minShare = 0.1 // assumed share of a resource that the regular traffic saturates
@@ -54,7 +56,8 @@ func (c *Changelog) sizeAndRate(now sim.Time, maxRate float64, members int) (byt
 		spare = min(spare, float64(h.DiskRead)*max(minShare, 1-regular.DiskWrite/float64(h.DiskWrite))/uncached)
 	}
 	rate = min(maxRate, spare*leaders/float64(members))
-	c.updatedAt, c.perLeader = now, load.Traffic{NetworkOut: rate / leaders, DiskRead: uncached * rate / leaders}
+	c.updatedAt = now
+	c.perLeader = load.Traffic{NetworkOut: rate / leaders, DiskRead: uncached * rate / leaders}
 	return bytes, rate
 }
 

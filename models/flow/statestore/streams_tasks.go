@@ -85,7 +85,8 @@ func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *
 	for pod := range threads {
 		if len(threads[pod]) > 0 {
 			s.wipeIfRestarted(pod, now)
-			pods, group.ThreadsByInstance = append(pods, pod), append(group.ThreadsByInstance, threads[pod])
+			pods = append(pods, pod)
+			group.ThreadsByInstance = append(group.ThreadsByInstance, threads[pod])
 		}
 	}
 	for t := range s.storesByTask {
@@ -148,10 +149,12 @@ func (s *taskStores) setRole(task, pod int, role storeRole, now sim.Time) {
 // wipeIfRestarted empties the stores of a pod whose consumers have all restarted since the last check,
 // and reports whether it did. A pod does not keep its disk.
 func (s *taskStores) wipeIfRestarted(pod int, now sim.Time) bool {
-	up, survived := false, false
+	up := false
+	survived := false
 	for i := range s.spec.ConsumersOfPod(pod) {
 		if m := &s.membership.Members[i]; m.Up {
-			up, survived = true, survived || m.Incarnation == s.incarnationByMember[i]
+			up = true
+			survived = survived || m.Incarnation == s.incarnationByMember[i]
 			s.incarnationByMember[i] = m.Incarnation
 		}
 	}
@@ -160,7 +163,8 @@ func (s *taskStores) wipeIfRestarted(pod int, now sim.Time) bool {
 	}
 	for t := range s.storesByTask {
 		if at, found := s.findStore(t, pod); found {
-			s.storesByTask[t][at].remainingRestoreTime, s.storesByTask[t][at].restoreStartOrCloseTime = s.fullRestoreTime, now
+			s.storesByTask[t][at].remainingRestoreTime = s.fullRestoreTime
+			s.storesByTask[t][at].restoreStartOrCloseTime = now
 		}
 	}
 	return true
@@ -177,7 +181,8 @@ func (s *taskStores) scheduleRestores(now sim.Time) {
 	for t := range s.storesByTask {
 		for i := range s.storesByTask[t] {
 			if r := &s.storesByTask[t][i]; r.role != unassignedStore {
-				r.remainingRestoreTime, r.restoreStartOrCloseTime = s.remainingRestoreTime(t, r, now), now
+				r.remainingRestoreTime = s.remainingRestoreTime(t, r, now)
+				r.restoreStartOrCloseTime = now
 				if r.remainingRestoreTime > 0 {
 					jobs = append(jobs, job{t, r})
 				}

@@ -128,7 +128,8 @@ func (t *Tracker) Restore(task, member int32, at sim.Time) (readyAt sim.Time, ke
 	t.updateRestoreTime(t.restoringMemberCount)
 	start := max(t.restoreEndByMember[member], at)
 	t.changelog.addRestore(start, t.fullRestoreTime)
-	t.holderByTask[task], t.restoreEndByMember[member] = h, start.Add(t.fullRestoreTime)
+	t.holderByTask[task] = h
+	t.restoreEndByMember[member] = start.Add(t.fullRestoreTime)
 	return t.restoreEndByMember[member], false
 }
 

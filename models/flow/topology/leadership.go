@@ -34,7 +34,8 @@ func (c *Topology) AddInterimLeader(x *InterimLeaderPeriod) {
 		h.latestPeriodByPartition = make([]int32, len(c.replicasByPartition))
 	}
 	if i := h.latestPeriodByPartition[x.Partition]; i > 0 && h.periods[i-1].To > x.From {
-		h.periods[i-1].To, h.periods[i-1].EndsWithPreferredElection = x.From, false
+		h.periods[i-1].To = x.From
+		h.periods[i-1].EndsWithPreferredElection = false
 	}
 	h.periods = append(h.periods, *x)
 	h.latestPeriodByPartition[x.Partition] = int32(len(h.periods))

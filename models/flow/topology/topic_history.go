@@ -52,7 +52,8 @@ func (c *Topology) ApplyTopicFaults(original *scenario.Spec, seed uint64) *scena
 		impact.ApplyTopicSettings(&topic.Config, f.Change)
 		if f.Partitions > topic.Partitions {
 			topic.Partitions = f.Partitions
-			h.runSpec.Topics[f.Topic].Partitions, h.runSpec.Topics[f.Topic].Assignment = f.Partitions, nil
+			h.runSpec.Topics[f.Topic].Partitions = f.Partitions
+			h.runSpec.Topics[f.Topic].Assignment = nil
 		}
 		h.periods = append(h.periods, TopicPeriod{sim.Time(f.At), f, spec})
 	}

@@ -92,7 +92,9 @@ func (c *Topology) PartitionsOn(id kafka.BrokerID) []int32 { return c.partitions
 // placePartitions places as many partitions of each topic as it has in the final scenario, exactly as
 // the batch model does.
 func (c *Topology) placePartitions(initial, final *scenario.Spec, seed uint64) {
-	c.firstPartitionByTopic, c.topicByPartition, c.replicasByPartition = nil, nil, nil
+	c.firstPartitionByTopic = nil
+	c.topicByPartition = nil
+	c.replicasByPartition = nil
 	for t, placed := range placement.Replicas(initial, seed) {
 		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicasByPartition))
 		for _, replicas := range placed[:final.Topics[t].Partitions] {

@@ -54,7 +54,8 @@ func TestPlacementMovesForwardAndBackInTime(t *testing.T) {
 func TestPreferredLeaderReturnsAfterAnInterimLeader(t *testing.T) {
 	t.Parallel()
 	c := newTestTopology(t)
-	preferred, follower := c.Replicas(0)[0], c.Replicas(0)[1]
+	preferred := c.Replicas(0)[0]
+	follower := c.Replicas(0)[1]
 	c.AddInterimLeader(&InterimLeaderPeriod{timespan.Span{From: minutes(5), To: minutes(10)}, 0, follower, true})
 	if got := c.RewindLeaders(); !slices.Equal(got, []sim.Time{minutes(10)}) {
 		t.Errorf("the preferred elections are at %v, want one at 10 min", got)

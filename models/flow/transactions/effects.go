@@ -43,11 +43,14 @@ func (st *Stage) addEffectsOnTopic(topic int, histories [][]instanceHistory) {
 func (st *Stage) recordTransactionStalls(stream int, h instanceHistory, share float64) {
 	losesAll := st.LosesAbortedRecords(st.Streams[stream].TopicIndex)
 	for _, x := range h {
-		from, stalled, kind := x.stalledRecordsFrom, x.stalledFraction, effects.WaitsForCommit
+		from := x.stalledRecordsFrom
+		stalled := x.stalledFraction
+		kind := effects.WaitsForCommit
 		if x.isAborted {
 			kind = effects.FailsInTransaction
 			if losesAll {
-				from, stalled = x.records.From, 1
+				from = x.records.From
+				stalled = 1
 			}
 		}
 		st.Effects.AddWriteStall(effects.StreamStall{
@@ -135,10 +138,12 @@ func (st *Stage) delayReadsOfHeldRecords(topic int, shares []instanceShare) {
 		total += s.rate
 	}
 	_, runEnd := st.LoadAndRunEnd()
-	partitions, covered := st.Spec.Topics[topic].Partitions, 0.0
+	partitions := st.Spec.Topics[topic].Partitions
+	covered := 0.0
 	for number := range partitions {
 		for number > 0 && len(shares) > 1 && covered+shares[0].rate < total*(float64(number)+0.5)/float64(partitions) {
-			covered, shares = covered+shares[0].rate, shares[1:]
+			covered += shares[0].rate
+			shares = shares[1:]
 		}
 		h := shares[0].history
 		for g, index := range st.GroupsConsuming(topic, number) {

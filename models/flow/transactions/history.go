@@ -56,7 +56,8 @@ func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages
 			if x.isAborted {
 				// Begin before the sampled outages and the open transactions of other instances, because
 				// the cutoff does not apply to records that have already arrived in a blocked partition.
-				outage.From, outage.ProducerExpiryCutoff = min(outage.From, x.earliestBlockAt), x.records.To
+				outage.From = min(outage.From, x.earliestBlockAt)
+				outage.ProducerExpiryCutoff = x.records.To
 			}
 			continue
 		}

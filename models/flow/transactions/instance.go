@@ -61,14 +61,16 @@ func (t *instance) simulate() (list []delayedTransaction) {
 		for {
 			t.flush(&x, trigger)
 			t.end(&x)
-			list, now = append(list, x), x.endedAt
+			list = append(list, x)
+			now = x.endedAt
 			if now <= x.records.To {
 				break
 			}
-			x, trigger = delayedTransaction{
+			x = delayedTransaction{
 				records: timespan.Span{From: x.records.To, To: now}, sentAt: now, stalledAt: now,
 				stalledRecordsFrom: x.records.To, earliestBlockAt: x.earliestBlockAt,
-			}, nil
+			}
+			trigger = nil
 		}
 	}
 }
@@ -90,15 +92,17 @@ func (t *instance) nextStalledTransaction(now sim.Time) (x delayedTransaction, t
 	stalls := t.stalls()
 	for i := range stalls {
 		s := &stalls[i]
-		from, until := max(now, s.From), min(s.StallsNewRecordsUntil, x.stalledAt)
+		from := max(now, s.From)
+		until := min(s.StallsNewRecordsUntil, x.stalledAt)
 		if from >= until {
 			continue
 		}
 		needed := t.random.Exp()
 		if t.meanStalledChoices(timespan.Span{From: from, To: until}, s.RecordFraction) > needed {
-			x.stalledAt, trigger = rounding.FirstTimeAbove(from, until, needed, func(at sim.Time) float64 {
+			x.stalledAt = rounding.FirstTimeAbove(from, until, needed, func(at sim.Time) float64 {
 				return t.meanStalledChoices(timespan.Span{From: from, To: at}, s.RecordFraction)
-			}), s
+			})
+			trigger = s
 		}
 	}
 	if trigger == nil {
@@ -144,11 +148,14 @@ func (t *instance) flush(x *delayedTransaction, trigger *producers.WriteStall) {
 			exposed.From = max(x.stalledAt, s.From)
 		}
 		if isTrigger || t.meanStalledChoices(exposed, s.RecordFraction) > t.random.Exp() {
-			x.stalledFraction, x.flushedAt = min(1, x.stalledFraction+s.RecordFraction), max(x.flushedAt, s.To)
+			x.stalledFraction = min(1, x.stalledFraction+s.RecordFraction)
+			x.flushedAt = max(x.flushedAt, s.To)
 		}
 	}
 	if expiresAt := x.stalledAt.Add(t.client.Spec.Config.DeliveryTimeout); expiresAt < min(x.flushedAt, t.runEnd) {
-		x.flushedAt, x.isAborted, x.failureWay = expiresAt, true, way.FailedTransaction
+		x.flushedAt = expiresAt
+		x.isAborted = true
+		x.failureWay = way.FailedTransaction
 	}
 }
 
@@ -161,7 +168,9 @@ func (t *instance) end(x *delayedTransaction) {
 	timesOutAt := t.coordinatorAvailableAt(deadline).Add(t.random.UniformDuration(0, t.checkInterval))
 	x.endedAt = x.decidedAt
 	if timesOutAt < min(x.flushedAt, t.runEnd) && !t.client.Spec.HasOutbox { // A relay repeats the transaction until it commits.
-		x.decidedAt, x.isAborted, x.failureWay = timesOutAt, true, way.TransactionTimeout
+		x.decidedAt = timesOutAt
+		x.isAborted = true
+		x.failureWay = way.TransactionTimeout
 	}
 	if x.isAborted {
 		pendingMarkers := timespan.Span{From: x.decidedAt + 1, To: t.markersWrittenAt(x)}
@@ -182,12 +191,15 @@ func (t *instance) coordinatorAvailableAt(at sim.Time) sim.Time {
 // markersWrittenAt draws when all partitions of an aborted transaction have their markers. A partition
 // without a leader belongs to the transaction only if it received a record before the outage.
 func (t *instance) markersWrittenAt(x *delayedTransaction) sim.Time {
-	at, withLeader, choices := x.decidedAt, 0.0, 0.0
+	at := x.decidedAt
+	withLeader := 0.0
+	choices := 0.0
 	for _, m := range t.markerOutages {
 		switch {
 		case !m.Contains(x.decidedAt):
 		case m.HasLeader:
-			at, withLeader = max(at, m.To), withLeader+m.PartitionFraction
+			at = max(at, m.To)
+			withLeader += m.PartitionFraction
 			choices += t.meanStalledChoices(x.records, m.PartitionFraction)
 		case x.sentAt < m.From:
 			at = max(at, m.To)

@@ -55,7 +55,8 @@ func overflowPeriods(w *producers.Producer, instances []instanceHistory, flushRa
 // admittedAfterCommit returns how many held records enter the buffer of one instance within max.block.ms
 // (Producer.SendRecord in models/kafka/producer). Records for a stalled partition do not leave the buffer.
 func admittedAfterCommit(w *producers.Producer, x *delayedTransaction, flushRate float64) float64 {
-	capacity, limit := w.BufferCapacityRecords(), w.Spec.Config.MaxBlock
+	capacity := w.BufferCapacityRecords()
+	limit := w.Spec.Config.MaxBlock
 	admitted := capacity + float64(flushRate*limit.Seconds())
 	if x.stalledFraction > 0 && x.flushedAt.Sub(x.sentAt) > limit {
 		return min(admitted, capacity/x.stalledFraction)

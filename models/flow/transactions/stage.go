@@ -39,7 +39,8 @@ func (st *Stage) Simulate() (dropsByClient [][]timespan.Span) {
 			continue
 		}
 		if histories == nil {
-			histories, dropsByClient = make([][]instanceHistory, len(clients)), make([][]timespan.Span, len(clients))
+			histories = make([][]instanceHistory, len(clients))
+			dropsByClient = make([][]timespan.Span, len(clients))
 		}
 		histories[client] = st.simulateTransactions(client)
 		dropsByClient[client] = overflowPeriods(w, histories[client], st.flushRate(w), runEnd)
@@ -73,7 +74,8 @@ func (st *Stage) simulateTransactions(client int) (histories []instanceHistory) 
 	}
 	for _, m := range st.Incidents.TransactionOutages().Markers {
 		for _, i := range st.StreamIndexesByTopic[m.TopicIndex] {
-			s, own := &st.Streams[i], m
+			s := &st.Streams[i]
+			own := m
 			if s.ProducerClientIndex == client {
 				own.PartitionFraction *= s.FractionOfProducerRate
 				t.markerOutages = append(t.markerOutages, own)
@@ -86,7 +88,8 @@ func (st *Stage) simulateTransactions(client int) (histories []instanceHistory) 
 		for _, x := range st.Incidents.TransactionOutages().Coordinators {
 			// A producer's client for its primary cluster has the producer's index.
 			if x.ProducerIndex == client && x.Instance == n {
-				outages, blockers = append(outages, x.Span), append(blockers, breakdown.Stall{Span: x.Span, Cause: x.Cause})
+				outages = append(outages, x.Span)
+				blockers = append(blockers, breakdown.Stall{Span: x.Span, Cause: x.Cause})
 			}
 		}
 		t.coordinatorOutages = timespan.Union(outages)

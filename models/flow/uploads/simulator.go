@@ -52,7 +52,8 @@ func (u *simulator) run() {
 		u.isTiered = append(u.isTiered, u.TopicAt(t, -1).Config.IsTiered())
 	}
 	loadEnd, _ := u.LoadAndRunEnd()
-	longest, topicChanges := max(u.Spec.Duration/setup.LoadSamplesPerRun, time.Millisecond), u.Cluster.Topics().ChangeTimes()
+	longest := max(u.Spec.Duration/setup.LoadSamplesPerRun, time.Millisecond)
+	topicChanges := u.Cluster.Topics().ChangeTimes()
 	for from, lastChange := sim.Time(0), sim.Time(0); from < loadEnd; {
 		change := min(loadEnd, u.NextObjectStoreChange(from))
 		for _, at := range topicChanges {
@@ -117,7 +118,8 @@ func (u *simulator) collectDemands(at sim.Time, written []float64, seconds float
 		if !topic.Config.IsTiered() {
 			continue
 		}
-		c, isStoreDown := &u.Spec.Clusters[topic.Cluster], u.Spec.IsObjectStoreDown(topic.Cluster, at.Sub(0))
+		c := &u.Spec.Clusters[topic.Cluster]
+		isStoreDown := u.Spec.IsObjectStoreDown(topic.Cluster, at.Sub(0))
 		for p := range u.PartitionsOfTopic(t) {
 			leader := slices.MinFunc(u.Cluster.Replicas(int32(p)), func(a, b kafka.BrokerID) int {
 				return int(states[a]) - int(states[b])
@@ -125,8 +127,10 @@ func (u *simulator) collectDemands(at sim.Time, written []float64, seconds float
 			if states[leader] == faults.BrokerDown {
 				continue
 			}
-			b, rate := &u.brokers[leader], written[p]/seconds
-			b.written, b.backlogBytes = b.written+rate, b.backlogBytes+u.backlog[p]
+			b := &u.brokers[leader]
+			rate := written[p] / seconds
+			b.written += rate
+			b.backlogBytes += u.backlog[p]
 			b.usualDiskReads += float64(rate * u.UploadDiskReadShares[t])
 			u.backlog[p] += written[p]
 			if isStoreDown || u.backlog[p] <= 0 {
@@ -138,7 +142,8 @@ func (u *simulator) collectDemands(at sim.Time, written []float64, seconds float
 				u.history.bottleneck = "a partition uploads one segment at a time; add partitions to topic " + topic.Name
 			}
 			wanted := min(limit, u.backlog[p]/seconds)
-			b.wanted, b.quotaShare = b.wanted+wanted, b.quotaShare+wanted/tiered.UploadQuota(c, segment)
+			b.wanted += wanted
+			b.quotaShare += wanted / tiered.UploadQuota(c, segment)
 			b.threadShare += wanted / limit / float64(c.Config.Tiered.CopierThreads)
 			u.demands = append(u.demands, demand{p, leader, wanted})
 		}
@@ -152,13 +157,15 @@ func (u *simulator) runStep(step timespan.Span) {
 	}
 	written := u.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(step.From, step.To) })
 	u.collectDemands(step.From, written, seconds)
-	granted, change := make([]float64, len(u.brokers)), load.Extra{Span: step, UsesSpareCapacity: true, User: wait.UploadTraffic}
+	granted := make([]float64, len(u.brokers))
+	change := load.Extra{Span: step, UsesSpareCapacity: true, User: wait.UploadTraffic}
 	for id := kafka.BrokerID(1); int(id) < len(u.brokers); id++ {
 		b := &u.brokers[id]
 		extra := u.extraUploadTraffic(id, step.From)
 		granted[id] = b.written + extra.NetworkOut
 		if math.Abs(extra.NetworkOut) >= 1 {
-			change.Brokers, change.TrafficByBroker = append(change.Brokers, id), append(change.TrafficByBroker, extra)
+			change.Brokers = append(change.Brokers, id)
+			change.TrafficByBroker = append(change.TrafficByBroker, extra)
 		}
 	}
 	for _, d := range u.demands {
@@ -186,7 +193,8 @@ func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) load.Traf
 	}
 	if b.backlogBytes > 0 && rate > 0 {
 		mean := u.Load.MeanLoadOf(id)
-		regular, credit := mean.TrafficAt(at, len(mean.Brokers)), load.NewBurstCredit(mean.Hardware)
+		regular := mean.TrafficAt(at, len(mean.Brokers))
+		credit := load.NewBurstCredit(mean.Hardware)
 		longTerm := scenario.Day.Seconds()
 		rate = min(rate, b.written+max(0, credit.SpareCapacity(&regular, mean.Hardware, longTerm).NetworkOut))
 		if b.backlogBytes*regular.DiskWrite > b.written*float64(mean.Hardware.PageCache) {
@@ -200,7 +208,8 @@ func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) load.Traf
 func (u *simulator) recordSample(at sim.Time) {
 	s := sample{at: at}
 	if slices.Max(u.backlog) > 0 {
-		s.byPartition, s.byTopic = slices.Clone(u.backlog), make([]float64, len(u.Spec.Topics))
+		s.byPartition = slices.Clone(u.backlog)
+		s.byTopic = make([]float64, len(u.Spec.Topics))
 		for t := range s.byTopic {
 			for p := range u.PartitionsOfTopic(t) {
 				s.byTopic[t] += u.backlog[p]

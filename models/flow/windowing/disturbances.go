@@ -86,7 +86,9 @@ func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, posi
 		lost.To = max(x.From, min(x.StallsNewRecordsUntil, min(x.To, last).Add(-timeout)))
 	}
 	delayed := lost
-	delayed.Kind, delayed.From, delayed.To = windows.Delay, lost.To, x.StallsNewRecordsUntil
+	delayed.Kind = windows.Delay
+	delayed.From = lost.To
+	delayed.To = x.StallsNewRecordsUntil
 	delayed.StreamTime = eventtime.FixedStreamTime(sim.Never)
 	if x.To <= last {
 		end := min(x.To, loadEnd) - 1
@@ -115,7 +117,8 @@ func (st *Stage) interleavedStreamTime(
 		}
 		return 0
 	}
-	own, longest := batchSeconds(s), 0.0
+	own := batchSeconds(s)
+	longest := 0.0
 	if own == 0 {
 		return eventtime.FixedStreamTime(end)
 	}

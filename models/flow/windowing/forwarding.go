@@ -17,7 +17,8 @@ import (
 // forwardingDelays returns the records that wait in the backlog of the group that writes s, with one
 // disturbance for each period in which that group lags.
 func (st *Stage) forwardingDelays(path streamPath, s *recordstream.Stream) (all []windows.Disturbance) {
-	g, input := st.Consumers.Outcome(s.ForwardingGroupIndex), &st.Streams[s.SourceStreamIndex]
+	g := st.Consumers.Outcome(s.ForwardingGroupIndex)
+	input := &st.Streams[s.SourceStreamIndex]
 	k := slices.IndexFunc(g.Streams(), func(c consumers.StreamOutcome) bool { return c.Stream == input })
 	loadEnd := sim.Time(st.Spec.Duration)
 	for samples := g.ForwardBacklog(); len(samples) > 0 && k >= 0; {
@@ -29,7 +30,8 @@ func (st *Stage) forwardingDelays(path streamPath, s *recordstream.Stream) (all 
 		period.prepare(func(at sim.Time) bool { return st.hasOtherPunctualStream(path, min(at, loadEnd-1)) })
 		d := eventtime.DisturbRecords(windows.Delay, timespan.Span{From: samples[0].At, To: samples[n-1].At}, 1)
 		d.StreamTime = func(at sim.Time, _ *rng.Stream) sim.Time { return period.streamTime(at, loadEnd) }
-		all, samples = append(all, d), samples[n:]
+		all = append(all, d)
+		samples = samples[n:]
 	}
 	return all
 }

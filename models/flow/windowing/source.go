@@ -76,7 +76,8 @@ func (st *Stage) estimateRegionChanges(g *scenario.Group, t *windows.Tally, rand
 			slices.Contains(reaching, i) == slices.Contains(reaching, sessions.RegionChange.To) {
 			continue
 		}
-		seen, p := windows.AfterMove, st.Producers.Outcome(i)
+		seen := windows.AfterMove
+		p := st.Producers.Outcome(i)
 		if slices.Contains(reaching, i) {
 			seen = windows.BeforeMove
 		}
@@ -90,7 +91,8 @@ func (st *Stage) estimateRegionChanges(g *scenario.Group, t *windows.Tally, rand
 // value. A partition must receive a record of that time, which takes 1/rate on average, and the
 // group must have worked through its lag.
 func (st *Stage) streamTimeClock(g consumers.Outcome) func(sim.Time) sim.Time {
-	step, series := sim.Time(st.TimeGrid.Step), st.Latency.OfGroup(g.Index).LagSeries
+	step := sim.Time(st.TimeGrid.Step)
+	series := st.Latency.OfGroup(g.Index).LagSeries
 	reached := make([]sim.Time, len(series)) // stream time of the slowest partition at each point
 	for i := range series {
 		reached[i] = max(reached[max(0, i-1)], (sim.Time(i) * step).Add(-series[i].OldestRecordAge))

@@ -45,7 +45,8 @@ func (st *Stage) AddToCounts(counts *tally.Counts) {
 		if g.Spec.Windows == nil || st.StandbyGroups.WithIndex(i) != nil {
 			continue
 		}
-		t, random := windows.NewTally(g.Spec.Windows, st.Spec.Duration), rng.New(st.Seed, "group/"+g.Spec.Name, "windows")
+		t := windows.NewTally(g.Spec.Windows, st.Spec.Duration)
+		random := rng.New(st.Seed, "group/"+g.Spec.Name, "windows")
 		pathsByOrigin := make([][]streamPath, len(st.Streams)) // A failover stream has the origin of the stream that it replaces.
 		for _, s := range g.Streams() {
 			path := st.pathTo(s.Stream)

@@ -24,7 +24,8 @@ func countWindows(t *testing.T, lost int64) (results *windows.Counts, eventsPerS
 	lag.Collect()
 	st := Stage{Input{Run: s.Run, Effects: s.Effects, Producers: s.Producers, Consumers: s.Consumers, Latency: lag}}
 	counts := tally.Counts{Producers: make([]tally.Producer, 1), Groups: make([]tally.Group, 1)}
-	counts.Producers[0].Generated, counts.Producers[0].LostExpired = 360_000, lost
+	counts.Producers[0].Generated = 360_000
+	counts.Producers[0].LostExpired = lost
 	st.AddToCounts(&counts)
 	return counts.Groups[0].Windows, s.Spec.Producers[0].Sessions.MeanEventCount()
 }

@@ -41,7 +41,9 @@ func (w *congestionWindow) rememberedThreshold() int { return max(w.threshold, w
 // noteUse records how much of the window is in use. The segments from first up to next are outstanding.
 func (w *congestionWindow) noteUse(first, next, inFlight int) {
 	if isFull := inFlight >= w.size; first >= w.roundEnd || isFull || !w.wasFull && next-first > w.mostOutstanding {
-		w.roundEnd, w.mostOutstanding, w.wasFull = next, next-first, isFull
+		w.roundEnd = next
+		w.mostOutstanding = next - first
+		w.wasFull = isFull
 	}
 }
 
@@ -51,14 +53,19 @@ func (w *congestionWindow) grow(delivered int) {
 		return
 	}
 	inSlowStart := max(0, min(delivered, w.threshold-w.size))
-	w.size, w.credit = w.size+inSlowStart, w.credit+delivered-inSlowStart
+	w.size += inSlowStart
+	w.credit = w.credit + delivered - inSlowStart
 	w.size, w.credit = w.size+w.credit/w.size, w.credit%w.size
 }
 
 // halveThreshold begins a reduction (tcp_init_cwnd_reduction, tcp_reno_ssthresh).
 func (w *congestionWindow) halveThreshold() {
-	w.formerSize, w.formerThreshold = w.size, w.rememberedThreshold()
-	w.threshold, w.credit, w.deliveredInRecovery, w.sentInRecovery = max(2, w.size/2), 0, 0, 0
+	w.formerSize = w.size
+	w.formerThreshold = w.rememberedThreshold()
+	w.threshold = max(2, w.size/2)
+	w.credit = 0
+	w.deliveredInRecovery = 0
+	w.sentInRecovery = 0
 }
 
 // reduce moves the window toward the threshold in proportion to the delivered segments (RFC 6937, tcp_cwnd_reduction).
@@ -77,5 +84,6 @@ func (w *congestionWindow) reduce(inFlight, delivered int, isProgressing bool) {
 
 // undoReduction restores the window from before the latest reduction (tcp_undo_cwnd_reduction).
 func (w *congestionWindow) undoReduction() {
-	w.size, w.threshold = max(w.size, w.formerSize), max(w.threshold, w.formerThreshold)
+	w.size = max(w.size, w.formerSize)
+	w.threshold = max(w.threshold, w.formerThreshold)
 }

@@ -44,7 +44,8 @@ func countExchanges(path tcp.Path, responseBytes int64, random *rng.Stream) (cou
 		if at == sim.Never {
 			return count
 		}
-		count, start = count+1, at.Add(pause)
+		count++
+		start = at.Add(pause)
 	}
 }
 
@@ -100,7 +101,8 @@ func TestTransferTimesWithoutRandomLosses(t *testing.T) {
 		// The SYN is sent again after 1, 2, 3, 4, 5 and 7 s.
 		{"lost SYNs", false, 1, 6000 * ms, 7150 * ms},
 	} {
-		random, path := rng.New(1, c.name, "packets"), tcp.Path{Delay: 50 * ms}
+		random := rng.New(1, c.name, "packets")
+		path := tcp.Path{Delay: 50 * ms}
 		connection := tcp.New(path, c.isOpen, &random)
 		connection.Write(tcp.Client, 0, c.segments*tcp.SegmentBytes, window)
 		connection.Advance(sim.Time(c.outage)-1, tcp.Path{Delay: path.Delay, Loss: 1})

@@ -41,7 +41,8 @@ type receiver struct {
 
 // receiveSegment stores the data of a packet, and reports whether it is acknowledged at once (tcp_data_queue).
 func (e *endpoint) receiveSegment(p *packet) (needsAck bool) {
-	r, from := &e.report, &e.peer.sender
+	r := &e.report
+	from := &e.peer.sender
 	if p.segment <= e.reported && p.segment+1 >= e.reported { // tcp_sequence rejects older segments before tcp_replace_ts_recent.
 		r.echo = p.sentAt
 	}
@@ -49,14 +50,19 @@ func (e *endpoint) receiveSegment(p *packet) (needsAck bool) {
 		e.ackAt = e.expiry(DelayedAck)
 	}
 	if p.segment < r.expected || from.segment(p.segment).arrivalOrder > 0 {
-		r.hasDuplicate, e.isInteractive, e.quickAcks = true, false, maxQuickAcks
+		r.hasDuplicate = true
+		e.isInteractive = false
+		e.quickAcks = maxQuickAcks
 		return true
 	}
 	if e.now.Sub(e.lastDataAt) > e.rtt.timeout {
 		e.quickAcks = maxQuickAcks
 	}
-	hadGap, before := r.highest > r.expected, e.deliveredBytes
-	r.arrivals, r.highest, e.lastDataAt = r.arrivals+1, max(r.highest, p.segment+1), e.now
+	hadGap := r.highest > r.expected
+	before := e.deliveredBytes
+	r.arrivals++
+	r.highest = max(r.highest, p.segment+1)
+	e.lastDataAt = e.now
 	from.segment(p.segment).arrivalOrder = r.arrivals
 	for ; r.expected < r.highest && from.segment(r.expected).arrivalOrder > 0; r.expected++ {
 		e.deliveredBytes = from.segment(r.expected).end
@@ -89,6 +95,9 @@ func (e *endpoint) needsImmediateAck(bytes int64, hadGap bool) bool {
 // acknowledge returns the acknowledgement for a packet that is sent now.
 func (r *receiver) acknowledge() acknowledgement {
 	a := r.report
-	r.reported, r.unackedBytes, r.ackAt, r.report.hasDuplicate = a.expected, 0, sim.Never, false
+	r.reported = a.expected
+	r.unackedBytes = 0
+	r.ackAt = sim.Never
+	r.report.hasDuplicate = false
 	return a
 }

@@ -52,7 +52,8 @@ type recovery struct {
 }
 
 func (e *endpoint) setTimer(kind timerKind, wait time.Duration) {
-	e.timer, e.timerAt = kind, e.expiry(max(1, wait))
+	e.timer = kind
+	e.timerAt = e.expiry(max(1, wait))
 }
 
 func (e *endpoint) timeUntilTimeout() time.Duration {
@@ -63,7 +64,8 @@ func (e *endpoint) timeUntilTimeout() time.Duration {
 func (e *endpoint) restartRetransmitTimer() {
 	switch {
 	case len(e.segments) == 0:
-		e.timer, e.timerAt = noTimer, sim.Never
+		e.timer = noTimer
+		e.timerAt = sim.Never
 	case e.timer == probeTimer || e.timer == reorderTimer:
 		e.setTimer(retransmitTimer, e.timeUntilTimeout())
 	default:
@@ -126,7 +128,8 @@ func (e *endpoint) endProbe(a *acknowledgement, outcome ackOutcome) {
 		e.probeEnd = noSegment
 	case a.expected > e.probeEnd && outcome.hasAdvanced:
 		e.window.halveThreshold()
-		e.window.size, e.probeEnd = e.window.threshold, noSegment
+		e.window.size = e.window.threshold
+		e.probeEnd = noSegment
 	}
 }
 
@@ -142,8 +145,12 @@ func (e *endpoint) onTimeout() {
 		e.beginRecovery()
 	}
 	e.mayBeSpurious = e.phase == noRecovery || e.isBackedOff
-	e.phase, e.recoveryEnd, e.probeEnd, e.isBackedOff = timeoutRecovery, e.next(), noSegment, true
-	e.window.size, e.window.credit = e.counts[inFlight]+1, 0
+	e.phase = timeoutRecovery
+	e.recoveryEnd = e.next()
+	e.probeEnd = noSegment
+	e.isBackedOff = true
+	e.window.size = e.counts[inFlight] + 1
+	e.window.credit = 0
 	e.retransmit(e.first)
 	e.rtt.timeout = min(2*e.rtt.timeout, MaxRTO)
 	e.setTimer(retransmitTimer, e.rtt.timeout)
@@ -151,7 +158,10 @@ func (e *endpoint) onTimeout() {
 
 func (s *sender) beginRecovery() {
 	s.window.halveThreshold()
-	s.recoveryEnd, s.probeEnd, s.firstResentAt, s.unconfirmedResends = s.next(), noSegment, sim.Never, 0
+	s.recoveryEnd = s.next()
+	s.probeEnd = noSegment
+	s.firstResentAt = sim.Never
+	s.unconfirmedResends = 0
 }
 
 func (s *sender) beginFastRecovery() {
@@ -163,14 +173,16 @@ func (s *sender) beginFastRecovery() {
 // within less than a round trip does not count (tcp_rack_advance).
 func (e *endpoint) noteDelivery(x *segment) {
 	if rtt := e.now.Sub(x.sentAt); x.sendOrder > e.latestOrder && (!x.wasResent || rtt >= e.rtt.shortest) {
-		e.latestOrder, e.latestRTT = x.sendOrder, rtt
+		e.latestOrder = x.sendOrder
+		e.latestRTT = rtt
 	}
 }
 
 // markLostSegments marks the segments that a later one has overtaken, and returns their number. On little evidence, it
 // first waits a quarter of a round trip (tcp_rack_detect_loss, tcp_rack_reo_wnd).
 func (e *endpoint) markLostSegments() (count int) {
-	allowance, longestWait := e.latestRTT, time.Duration(0)
+	allowance := e.latestRTT
+	longestWait := time.Duration(0)
 	if e.phase == noRecovery && e.counts[sacked] < duplicateThreshold {
 		allowance += e.rtt.shortest / 4
 	}

@@ -112,7 +112,8 @@ func (e *endpoint) sendNewSegment() {
 	e.sentBytes = min(e.writtenBytes, e.sentBytes+SegmentBytes)
 	q := queue[segment]{e.segments, e.storage}
 	q.push(segment{end: e.sentBytes})
-	e.segments, e.storage = q.items, q.storage
+	e.segments = q.items
+	e.storage = q.storage
 	e.counts[inFlight]++
 	e.transmit(e.next() - 1)
 }
@@ -123,7 +124,8 @@ func (e *endpoint) retransmit(number int) {
 	if x.state == lost {
 		e.setState(x, inFlight)
 	}
-	e.firstResentAt, e.unconfirmedResends = min(e.firstResentAt, e.now), e.unconfirmedResends+1
+	e.firstResentAt = min(e.firstResentAt, e.now)
+	e.unconfirmedResends++
 	e.transmit(number)
 }
 
@@ -131,7 +133,9 @@ func (e *endpoint) transmit(number int) {
 	e.transmissions++
 	e.window.sentInRecovery++
 	x := e.segment(number)
-	x.sentAt, x.sendOrder, e.lastSentAt = e.now, e.transmissions, e.now
+	x.sentAt = e.now
+	x.sendOrder = e.transmissions
+	e.lastSentAt = e.now
 	e.isInteractive = e.isInteractive || e.now.Sub(e.lastDataAt) < DelayedAck
 	e.sendPacket(number)
 }
@@ -169,7 +173,10 @@ func (e *endpoint) onAcknowledgement(a *acknowledgement) {
 // oldest of them (tcp_clean_rtx_queue, tcp_ack_update_rtt). If earlier acknowledgements were lost, the sample includes
 // the timeouts since then. That raises the next timeouts to many seconds.
 func (e *endpoint) markDelivered(a *acknowledgement) (outcome ackOutcome) {
-	cumulative, selective, coversResent := sim.Never, sim.Never, false // send times of the samples
+	// send times of the samples
+	cumulative := sim.Never
+	selective := sim.Never
+	coversResent := false
 	for number := e.first; number < a.highest; number++ {
 		x := e.segment(number)
 		coversResent = coversResent || x.wasResent && number < a.expected
@@ -190,8 +197,11 @@ func (e *endpoint) markDelivered(a *acknowledgement) (outcome ackOutcome) {
 		}
 	}
 	if acked := a.expected - e.first; acked > 0 {
-		e.ackedBytes, e.counts[sacked], outcome.hasAdvanced = e.segments[acked-1].end, e.counts[sacked]-acked, true
-		e.segments, e.first = e.segments[acked:], a.expected
+		e.ackedBytes = e.segments[acked-1].end
+		e.counts[sacked] -= acked
+		outcome.hasAdvanced = true
+		e.segments = e.segments[acked:]
+		e.first = a.expected
 	}
 	switch {
 	case cumulative != sim.Never && !coversResent: // Karn's rule excludes retransmissions.

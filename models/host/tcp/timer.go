@@ -61,7 +61,8 @@ func newRTTEstimator(rtt time.Duration, hasHistory bool) rttEstimator {
 		r.deviation = 2 * rtt
 	}
 	r.peak = max(r.deviation, MinRTO)
-	r.margin, r.timeout = r.peak, min(rtt+r.peak, MaxRTO)
+	r.margin = r.peak
+	r.timeout = min(rtt+r.peak, MaxRTO)
 	return r
 }
 
@@ -69,7 +70,8 @@ func newRTTEstimator(rtt time.Duration, hasHistory bool) rttEstimator {
 func (r *rttEstimator) add(sample time.Duration, first, next int) {
 	const deviationDivisor = 4
 	difference := sample - r.smoothed
-	r.smoothed, r.shortest = r.smoothed+difference/RTTSmoothingDivisor, min(r.shortest, sample)
+	r.smoothed += difference / RTTSmoothingDivisor
+	r.shortest = min(r.shortest, sample)
 	change := difference.Abs() - r.deviation/deviationDivisor
 	if difference < 0 && change > 0 { // A shorter round trip should not raise the timeout much.
 		change /= RTTSmoothingDivisor
@@ -79,7 +81,8 @@ func (r *rttEstimator) add(sample time.Duration, first, next int) {
 	r.margin = max(r.margin, r.peak)
 	if first > r.roundEnd {
 		r.margin -= (r.margin - r.peak) / deviationDivisor
-		r.peak, r.roundEnd = MinRTO, next
+		r.peak = MinRTO
+		r.roundEnd = next
 	}
 	r.timeout = min(r.smoothed+r.margin, MaxRTO)
 }

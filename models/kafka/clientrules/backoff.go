@@ -30,7 +30,8 @@ func (p BackoffPolicy) Total(retries int64, initial, limit time.Duration) (secon
 		if wait == previous { // All remaining waits are equal.
 			return seconds + float64(float64(retries-n+1)*wait.Seconds())
 		}
-		seconds, previous = seconds+wait.Seconds(), wait
+		seconds += wait.Seconds()
+		previous = wait
 	}
 	return seconds
 }

@@ -91,7 +91,8 @@ func ProcessingLimit(g *scenario.Group) time.Duration {
 
 // AwaitsCommits reports whether a group's application waits for a commit in each poll.
 func AwaitsCommits(g *scenario.Group) bool {
-	timing, rules := g.CommitTiming(), OfConsumer(g.Client)
+	timing := g.CommitTiming()
+	rules := OfConsumer(g.Client)
 	return timing == scenario.CommitAfterEachPoll || rules.AwaitsEarlyCommit(timing)
 }
 

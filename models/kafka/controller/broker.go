@@ -56,7 +56,8 @@ type RegisterResult struct {
 // A process that registers again because it never received the first response keeps its
 // registration and epoch.
 func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka.MetadataChange) (RegisterResult, []kafka.MetadataChange) {
-	b, broker := request.Broker, c.broker(request.Broker)
+	b := request.Broker
+	broker := c.broker(request.Broker)
 	if request.Incarnation == broker.incarnation {
 		return RegisterResult{Epoch: broker.Epoch}, out
 	}
@@ -75,7 +76,8 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 		out = c.removeFromISRs(b, overrides, out)
 	}
 	broker.BrokerState = BrokerState{Epoch: epoch, Fenced: true}
-	broker.incarnation, broker.controlledShutdownOffset = request.Incarnation, -1
+	broker.incarnation = request.Incarnation
+	broker.controlledShutdownOffset = -1
 	broker.hasEmptyDirectory = broker.hasEmptyDirectory || request.HasEmptyLogDirectory
 	out = c.appendBrokerRecord(kafka.BrokerRegistered, b, out)
 	broker.registerOffset = c.lastMetadataOffset
@@ -146,11 +148,13 @@ const (
 // it, begin its controlled shutdown or allow it to exit
 // (ReplicationControlManager.processBrokerHeartbeat).
 func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kafka.MetadataChange) (HeartbeatResult, []kafka.MetadataChange) {
-	b, broker := request.Broker, c.broker(request.Broker)
+	b := request.Broker
+	broker := c.broker(request.Broker)
 	if request.Epoch != broker.Epoch {
 		return HeartbeatResult{StaleEpoch: true}, out
 	}
-	broker.LastContact, broker.HasSession = now, true
+	broker.LastContact = now
+	broker.HasSession = true
 	caughtUp := request.MetadataOffset >= broker.registerOffset
 	current := broker.controlState()
 	next := c.nextControlState(current, broker, request)

@@ -255,7 +255,8 @@ func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, 
 		allowDeadLastKnownLeader: c.config.Version == scenario.V40,
 	}
 	for i, b := range c.assignments[p] {
-		replica, broker := kafka.ReplicaIndex(i), c.broker(b)
+		replica := kafka.ReplicaIndex(i)
+		broker := c.broker(b)
 		switch {
 		case b == overrides.brokerToRemove:
 			change.targetISR = change.targetISR.Without(replica)

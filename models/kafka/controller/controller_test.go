@@ -23,7 +23,8 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 		c.brokers[i].MetadataOffset = metadata
 		c.brokers[i].registerOffset = 100
 	}
-	c.brokers[0].Fenced, c.brokers[4].Fenced = true, true
+	c.brokers[0].Fenced = true
+	c.brokers[4].Fenced = true
 	c.brokers[5].controlledShutdownOffset = 99
 	for _, step := range []struct {
 		broker      kafka.BrokerID
@@ -65,11 +66,14 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 // 1.125 s).
 func TestDeadBrokerIsFenced7To10SecondsAfterCrash(t *testing.T) {
 	const steps = 40
-	heartbeat, check := 2*time.Second, StaleBrokerCheckPeriod(9*time.Second)
+	heartbeat := 2 * time.Second
+	check := StaleBrokerCheckPeriod(9 * time.Second)
 	if check != 1125*time.Millisecond {
 		t.Fatalf("the check runs every %s", check)
 	}
-	shortest, longest, sum := time.Hour, time.Duration(0), time.Duration(0)
+	shortest := time.Hour
+	longest := time.Duration(0)
+	sum := time.Duration(0)
 	for i := range steps {
 		for j := range steps {
 			age := heartbeat * time.Duration(i) / steps // age of the last heartbeat when the broker dies
@@ -84,7 +88,9 @@ func TestDeadBrokerIsFenced7To10SecondsAfterCrash(t *testing.T) {
 				at = at.Add(check)
 			}
 			took := at.Sub(died)
-			shortest, longest, sum = min(shortest, took), max(longest, took), sum+took
+			shortest = min(shortest, took)
+			longest = max(longest, took)
+			sum += took
 		}
 	}
 	if shortest < 7*time.Second || longest > 10125*time.Millisecond {
@@ -211,7 +217,8 @@ func (f *controllerFuzzer) applyRandomInput() {
 // alterPartition sends a plausible leader request: a random ISR that contains the leader.
 func (f *controllerFuzzer) alterPartition() []kafka.MetadataChange {
 	p := kafka.PartitionID(f.random.IntN(len(f.replayedPartitions)))
-	state, replicas := f.controller.Partition(p), f.controller.assignments[p]
+	state := f.controller.Partition(p)
+	replicas := f.controller.assignments[p]
 	if state.Leader == kafka.NoReplica {
 		return nil
 	}
@@ -233,7 +240,8 @@ func (f *controllerFuzzer) replayChanges(out []kafka.MetadataChange) {
 	for _, change := range out {
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			old, next := f.replayedPartitions[change.Partition], change.State
+			old := f.replayedPartitions[change.Partition]
+			next := change.State
 			if next.PartitionEpoch != old.PartitionEpoch+1 {
 				f.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
 			}
@@ -264,7 +272,8 @@ func (f *controllerFuzzer) checkInvariants() {
 	leaderCounts := make([]int32, len(f.controller.brokers))
 	for i := range f.replayedPartitions {
 		p := kafka.PartitionID(i)
-		state, replicas := f.controller.Partition(p), f.controller.assignments[p]
+		state := f.controller.Partition(p)
+		replicas := f.controller.assignments[p]
 		if state != f.replayedPartitions[i] {
 			f.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, f.replayedPartitions[i])
 		}

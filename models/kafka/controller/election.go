@@ -36,7 +36,8 @@ type partitionChange struct {
 // (triggerLeaderEpochBumpForIsrShrinkIfNeeded).
 func (change *partitionChange) apply(old kafka.PartitionState) (kafka.PartitionState, kafka.ElectionKind) {
 	next := old
-	isr, elr := change.targetISR, change.targetELR(old)
+	isr := change.targetISR
+	elr := change.targetELR(old)
 	leader, kind := change.electLeader(old, isr, elr)
 	if leader == old.Leader {
 		kind = kafka.NoElection

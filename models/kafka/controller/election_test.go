@@ -33,7 +33,11 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		return s
 	}
 	newLeader := func(by kafka.ReplicaIndex, isr kafka.ReplicaSet) func(*kafka.PartitionState) {
-		return func(s *kafka.PartitionState) { s.Leader, s.ISR, s.LeaderEpoch = by, isr, s.LeaderEpoch+1 }
+		return func(s *kafka.PartitionState) {
+			s.Leader = by
+			s.ISR = isr
+			s.LeaderEpoch++
+		}
 	}
 	with := func(change partitionChange, edit func(*partitionChange)) partitionChange {
 		edit(&change)
@@ -66,9 +70,13 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 			expected{after(foo, newLeader(0, 0b101)), kafka.CleanElection},
 		},
 		"testUncleanLeaderElection": {
-			foo, with(fooChange, func(c *partitionChange) { c.targetISR, c.mode = 0b100, electUnclean }),
+			foo, with(fooChange, func(c *partitionChange) {
+				c.targetISR = 0b100
+				c.mode = electUnclean
+			}),
 			expected{after(after(foo, newLeader(0, 0b001)), func(s *kafka.PartitionState) {
-				s.Recovering, s.PartitionEpoch = true, s.PartitionEpoch-1
+				s.Recovering = true
+				s.PartitionEpoch--
 			}), kafka.UncleanElection},
 		},
 		"testUncleanLeaderElection, offline": {
@@ -88,12 +96,21 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		"testEligibleLeaderReplicas_IsrShrinkBelowMinISR": {
 			four,
 			partitionChange{acceptableLeaders: 0b1011, targetISR: 0b0011, minISR: 3, mode: electPreferred, elrEnabled: true},
-			expected{after(four, func(s *kafka.PartitionState) { s.ISR, s.ELR = 0b0011, 0b1100 }), kafka.NoElection},
+			expected{after(four, func(s *kafka.PartitionState) {
+				s.ISR = 0b0011
+				s.ELR = 0b1100
+			}), kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_IsrExpandAboveMinISR": {
-			after(four, func(s *kafka.PartitionState) { s.ISR, s.ELR = 0b0011, 0b0100 }),
+			after(four, func(s *kafka.PartitionState) {
+				s.ISR = 0b0011
+				s.ELR = 0b0100
+			}),
 			partitionChange{acceptableLeaders: 0b1011, targetISR: 0b0111, minISR: 3, mode: electPreferred, elrEnabled: true},
-			expected{after(four, func(s *kafka.PartitionState) { s.ISR, s.PartitionEpoch = 0b0111, 202 }), kafka.NoElection},
+			expected{after(four, func(s *kafka.PartitionState) {
+				s.ISR = 0b0111
+				s.PartitionEpoch = 202
+			}), kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_lastKnownElrShouldBePopulatedWhenNoLeader": {
 			kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b001, ELR: 0b010, LeaderEpoch: 100, PartitionEpoch: 200},

@@ -58,7 +58,8 @@ func TestReturningVoterDeposesLeaderOnlyWithoutPreVote(t *testing.T) {
 		{scenario.V39, VoterCrashed, 5 * time.Second, QuorumUnchanged},
 		{scenario.V40, VoterUnreachable, 5 * time.Second, QuorumUnchanged},
 	} {
-		q, draws := NewQuorum(NewQuorumConfig(defaultCluster(c.version)), []kafka.BrokerID{101, 102, 103}), &QuorumRandomDraws{}
+		q := NewQuorum(NewQuorumConfig(defaultCluster(c.version)), []kafka.BrokerID{101, 102, 103})
+		draws := &QuorumRandomDraws{}
 		q.OnVoterDown(0, 103, c.cause, draws)
 		if e := q.OnVoterUp(sim.Time(c.outage), 103, draws); e.Change != c.want || e.LeaderID == 103 {
 			t.Errorf("%+v: %+v", c, e)

@@ -213,7 +213,8 @@ func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, ou
 		c.settingsByPartition[p] = after
 		state := &c.partitions[p]
 		if minISRChanged && c.config.ELREnabled && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica) {
-			state.ELR, state.LastKnownLeader = 0, kafka.NoReplica
+			state.ELR = 0
+			state.LastKnownLeader = kafka.NoReplica
 			state.PartitionEpoch++
 			out = append(out, kafka.MetadataChange{Kind: kafka.PartitionChanged, Partition: p, State: *state})
 		}

@@ -15,7 +15,8 @@ func newPartitionSet(partitions int) partitionSet {
 
 // setMembership adds p to the set if isMember is true, and removes it otherwise.
 func (s partitionSet) setMembership(p kafka.PartitionID, isMember bool) {
-	word, bit := p>>6, uint64(1)<<uint(p&63)
+	word := p >> 6
+	bit := uint64(1) << uint(p&63)
 	if isMember {
 		s[word] |= bit
 	} else {

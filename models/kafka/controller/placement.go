@@ -44,7 +44,8 @@ type rack struct {
 // It returns NoBroker if that partition has already used all of the rack's brokers.
 func (r *rack) nextBroker(epoch int) kafka.BrokerID {
 	if r.placementEpoch != epoch {
-		r.placementEpoch, r.usedBrokerCount = epoch, 0
+		r.placementEpoch = epoch
+		r.usedBrokerCount = 0
 		r.firstBrokerIndex = (r.firstBrokerIndex + 1) % len(r.brokers)
 	}
 	if r.usedBrokerCount >= len(r.brokers) {

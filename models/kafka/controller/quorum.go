@@ -28,7 +28,8 @@ const maxElectionBackoff = time.Second
 // NewQuorumConfig returns the configuration of a cluster's quorum.
 func NewQuorumConfig(c *scenario.Cluster) QuorumConfig {
 	config := DefaultQuorumConfig()
-	config.FetchTimeout, config.ElectionTimeout = c.Config.QuorumFetchTimeout, c.Config.QuorumElectionTimeout
+	config.FetchTimeout = c.Config.QuorumFetchTimeout
+	config.ElectionTimeout = c.Config.QuorumElectionTimeout
 	config.LacksPreVote = c.Version.IsKafka3()
 	return config
 }
@@ -247,7 +248,8 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 	case hadMajority && i != q.leaderIndex || !q.hasMajority():
 		return QuorumEffect{Change: QuorumUnchanged}
 	case inTime:
-		q.leaderResignsAt, q.pendingLeaderIndex = sim.Never, -1
+		q.leaderResignsAt = sim.Never
+		q.pendingLeaderIndex = -1
 		return QuorumEffect{Change: QuorumResumed, LeaderID: q.voters[q.leaderIndex].id}
 	case q.pendingLeaderIndex >= 0: // The unreachable leader returned too late to stop the election, so it loses leadership.
 		q.leaderIndex = -1
@@ -256,7 +258,8 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 	q.leaderIndex = -1
 	wait := time.Duration(0)
 	if len(q.voters) > 1 {
-		preVotePhase, pause := q.config.ElectionTimeout*3/2, q.config.FetchTimeout
+		preVotePhase := q.config.ElectionTimeout * 3 / 2
+		pause := q.config.FetchTimeout
 		if q.config.LacksPreVote {
 			pause = maxElectionBackoff
 		}
@@ -293,7 +296,9 @@ func (q *Quorum) CompleteElection(now sim.Time) (kafka.BrokerID, bool) {
 	if q.pendingLeaderIndex < 0 || q.electionEndsAt != now {
 		return kafka.NoBroker, false
 	}
-	q.leaderIndex, q.pendingLeaderIndex, q.leaderResignsAt = q.pendingLeaderIndex, -1, sim.Never
+	q.leaderIndex = q.pendingLeaderIndex
+	q.pendingLeaderIndex = -1
+	q.leaderResignsAt = sim.Never
 	return q.voters[q.leaderIndex].id, true
 }
 
@@ -313,18 +318,22 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 		return int(max(-1, min(1, q.voters[a].grantsPreVoteAt-q.voters[b].grantsPreVoteAt)))
 	})
 	last := len(q.voters) / 2
-	winner, rival := order[last], order[max(0, last-1)]
+	winner := order[last]
+	rival := order[max(0, last-1)]
 	if q.config.LacksPreVote {
-		winner, rival = order[0], order[min(1, last)]
+		winner = order[0]
+		rival = order[min(1, last)]
 	}
 	if winner == q.pendingLeaderIndex {
 		return QuorumEffect{Change: QuorumUnchanged} // The pending election stands, because its majority did not need the voter that went down.
 	}
-	preVoteAt, retry := max(now, q.voters[winner].grantsPreVoteAt), time.Duration(0)
+	preVoteAt := max(now, q.voters[winner].grantsPreVoteAt)
+	retry := time.Duration(0)
 	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[rival].grantsPreVoteAt).Abs() < q.config.PreVoteLatency {
 		first := draws.SplitVoteTimeoutFractions[0]
 		if draws.SplitVoteTimeoutFractions[1] < first {
-			winner, first = rival, draws.SplitVoteTimeoutFractions[1]
+			winner = rival
+			first = draws.SplitVoteTimeoutFractions[1]
 		}
 		retry = q.config.ElectionTimeout + time.Duration(first*float64(q.config.ElectionTimeout))
 	}

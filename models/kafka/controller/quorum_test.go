@@ -124,7 +124,8 @@ func parseRandomDrawArgs(t *testing.T, d *datadriven.TestData) *QuorumRandomDraw
 func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	stream := rng.New(1, "quorum", "test")
 	const n = 100_000
-	split, sum := 0, time.Duration(0)
+	split := 0
+	sum := time.Duration(0)
 	for range n {
 		q := NewQuorum(DefaultQuorumConfig(), []kafka.BrokerID{101, 102, 103})
 		draws := &QuorumRandomDraws{FetchAgeFraction: stream.Float64(), ActivationJitterFraction: stream.Float64(), SplitVoteTimeoutFractions: [2]float64{stream.Float64(), stream.Float64()}}
@@ -138,7 +139,8 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 		if apart < 4*time.Millisecond {
 			split++
 			retry = time.Second
-			later, earlier := kafka.BrokerID(102), kafka.BrokerID(103)
+			later := kafka.BrokerID(102)
+			earlier := kafka.BrokerID(103)
 			if draws.SkewFractionByVoter[1] < draws.SkewFractionByVoter[2] {
 				later, earlier = earlier, later
 			}

@@ -22,15 +22,18 @@ func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []ka
 	var target kafka.ReplicaSet
 	for _, b := range to {
 		i := kafka.ReplicaIndex(slices.Index(c.assignments[p], b))
-		order, target = append(order, i), target.With(i)
+		order = append(order, i)
+		target = target.With(i)
 	}
 	reassigning := old
-	reassigning.AddingReplicas, reassigning.AbsentReplicas = old.AbsentReplicas&target, old.AbsentReplicas&^target
+	reassigning.AddingReplicas = old.AbsentReplicas & target
+	reassigning.AbsentReplicas = old.AbsentReplicas &^ target
 	reassigning.RemovingReplicas = kafka.AllReplicas(len(c.assignments[p])) &^ old.AbsentReplicas &^ target
 	if c.replicaOrders == nil {
 		c.replicaOrders = make([][]kafka.ReplicaIndex, len(c.partitions))
 	}
-	c.replicaOrders[p], c.partitions[p] = order, reassigning
+	c.replicaOrders[p] = order
+	c.partitions[p] = reassigning
 	change := c.newPartitionChange(p, electOnline, noOverrides())
 	next, kind := c.applyChange(p, &change)
 	next.PartitionEpoch = old.PartitionEpoch + 1
@@ -65,9 +68,13 @@ func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (
 		return change.apply(old)
 	}
 	completed := old
-	completed.AbsentReplicas, completed.AddingReplicas, completed.RemovingReplicas = old.AbsentReplicas|old.RemovingReplicas, 0, 0
-	completed.ISR, completed.ELR = old.ISR&^old.RemovingReplicas, old.ELR&^old.RemovingReplicas
-	change.targetISR, change.acceptableLeaders = change.targetISR&^old.RemovingReplicas, change.acceptableLeaders&^old.RemovingReplicas
+	completed.AbsentReplicas = old.AbsentReplicas | old.RemovingReplicas
+	completed.AddingReplicas = 0
+	completed.RemovingReplicas = 0
+	completed.ISR = old.ISR &^ old.RemovingReplicas
+	completed.ELR = old.ELR &^ old.RemovingReplicas
+	change.targetISR = change.targetISR &^ old.RemovingReplicas
+	change.acceptableLeaders = change.acceptableLeaders &^ old.RemovingReplicas
 	change.minISR = scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas, len(c.assignments[p])-completed.AbsentReplicas.Len())
 	next, kind := change.apply(completed)
 	next.PartitionEpoch = old.PartitionEpoch + 1

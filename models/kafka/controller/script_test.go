@@ -121,7 +121,8 @@ func (s *controllerScript) createCluster(t *testing.T, d *datadriven.TestData) {
 		}
 		partitions = append(partitions, info)
 	}
-	s.controller, s.now = New(config, kafkatest.IntArg(t, d, "brokers", 3), partitions), 0
+	s.controller = New(config, kafkatest.IntArg(t, d, "brokers", 3), partitions)
+	s.now = 0
 }
 
 // sendHeartbeats sends one heartbeat for each listed broker.

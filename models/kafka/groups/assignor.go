@@ -82,7 +82,8 @@ func AssignRange(members []MemberSubscription, topics []PartitionCount) []OwnerI
 	}
 	first := 0
 	for _, topic := range topics {
-		quota, extra := int(topic)/len(members), int(topic)%len(members)
+		quota := int(topic) / len(members)
+		extra := int(topic) % len(members)
 		next := first
 		for m := range members {
 			rangeSize := quota

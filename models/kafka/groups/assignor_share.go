@@ -7,13 +7,16 @@ import "slices"
 // most one, and members keep their partitions where possible. known is as in assignKnownPartitions.
 // Kafka iterates over hash maps, so the order used here is one of its possible orders.
 func assignShared(members []MemberSubscription, topics, known []PartitionCount) *GroupAssignment {
-	partitions, n := existingPartitions(topics, known), len(members)
-	plan, lists := &GroupAssignment{Members: make([]MemberKey, n)}, make([][]int32, n)
+	partitions := existingPartitions(topics, known)
+	n := len(members)
+	plan := &GroupAssignment{Members: make([]MemberKey, n)}
+	lists := make([][]int32, n)
 	if n == 0 {
 		return plan
 	}
 	sharing := (n + len(partitions) - 1) / len(partitions)
-	total, memberCounts := sharing*len(partitions), make([]int, partitions[len(partitions)-1]+1)
+	total := sharing * len(partitions)
+	memberCounts := make([]int, partitions[len(partitions)-1]+1)
 	assignIfRoom := func(member int, p int32) {
 		quota := (total*(member+1)+n-1)/n - (total*member+n-1)/n
 		own := &lists[member]
@@ -45,6 +48,7 @@ func assignShared(members []MemberSubscription, topics, known []PartitionCount) 
 // adoptSharedTarget gives a member of a share group its target assignment at once, because no other
 // member has to revoke a partition first (ShareGroupAssignmentBuilder.java).
 func (c *consumerGroup) adoptSharedTarget(m *consumerGroupMember) {
-	m.previousEpoch, m.epoch = m.epoch, c.targetAssignmentEpoch
+	m.previousEpoch = m.epoch
+	m.epoch = c.targetAssignmentEpoch
 	m.assignedPartitions = c.targetAssignment.PartitionsOf(m.key)
 }

@@ -8,9 +8,11 @@ func TestShareAssignorGivesEveryMemberWorkAndIsSticky(t *testing.T) {
 		for n := 1; n <= 30; n++ {
 			members = append(members, MemberSubscription{Key: MemberKey{Member: MemberID(n)}})
 			plan := assignShared(members, []PartitionCount{PartitionCount(partitions)}, nil)
-			sharers, sharing := make([]int, partitions), (n+partitions-1)/partitions
+			sharers := make([]int, partitions)
+			sharing := (n + partitions - 1) / partitions
 			for i := range members {
-				before, now := members[i].OwnedPartitions, plan.PartitionsOf(members[i].Key)
+				before := members[i].OwnedPartitions
+				now := plan.PartitionsOf(members[i].Key)
 				if len(now) == 0 || len(now) > (sharing*partitions+n-1)/n || len(partitionDifference(before, now)) != max(0, len(before)-len(now)) {
 					t.Fatalf("%d members, %d partitions: member %d went from %v to %v", n, partitions, i, before, now)
 				}

@@ -17,7 +17,8 @@ func AssignSticky(members []MemberSubscription, topics []PartitionCount, coopera
 		return s.ownerByPartition
 	}
 	total := len(s.ownerByPartition)
-	s.minQuota, s.expectedMembersAtMaxQuota = total/len(members), total%len(members)
+	s.minQuota = total / len(members)
+	s.expectedMembersAtMaxQuota = total % len(members)
 	s.maxQuota = s.minQuota
 	if s.expectedMembersAtMaxQuota > 0 {
 		s.maxQuota++
@@ -47,7 +48,9 @@ type stickyAssignment struct {
 // resolvePreviousOwners determines the previous owner of each partition: the claimant with the highest
 // generation, or none if several claim it in the same generation (KAFKA-12984).
 func (s *stickyAssignment) resolvePreviousOwners() {
-	claimants, contested := slices.Clone(s.ownerByPartition), []int32(nil) // No partition has an owner yet.
+	// No partition has an owner yet.
+	claimants := slices.Clone(s.ownerByPartition)
+	var contested []int32
 	for i := range s.members {
 		generation := s.members[i].Generation
 		for _, p := range s.members[i].OwnedPartitions {
@@ -59,9 +62,11 @@ func (s *stickyAssignment) resolvePreviousOwners() {
 			}
 		}
 	}
-	s.previousOwnerByPartition, s.hasMultipleClaimants = claimants, make([]bool, len(claimants))
+	s.previousOwnerByPartition = claimants
+	s.hasMultipleClaimants = make([]bool, len(claimants))
 	for _, p := range contested {
-		s.previousOwnerByPartition[p], s.hasMultipleClaimants[p] = NoOwner, true
+		s.previousOwnerByPartition[p] = NoOwner
+		s.hasMultipleClaimants[p] = true
 	}
 }
 
@@ -135,7 +140,8 @@ func (s *stickyAssignment) assignRemainingPartitions(cooperative bool) {
 			turn %= len(s.membersBelowMinQuota)
 			member = s.membersBelowMinQuota[turn]
 		} else {
-			member, s.membersAtMinQuota = s.membersAtMinQuota[0], s.membersAtMinQuota[1:]
+			member = s.membersAtMinQuota[0]
+			s.membersAtMinQuota = s.membersAtMinQuota[1:]
 		}
 		s.partitionCountByMember[member]++
 		if len(s.membersBelowMinQuota) > 0 {

@@ -86,7 +86,8 @@ func (p *taskPlacer) assignTasksEvenly() {
 		more = false
 		for i, threads := range p.ThreadsByInstance {
 			if round < len(threads) {
-				turns, more = append(turns, i), true
+				turns = append(turns, i)
+				more = true
 			}
 		}
 	}
@@ -141,7 +142,8 @@ func (p *taskPlacer) findMoreCaughtUpInstance(task, intended int, eligible func(
 	if minLag <= p.Config.AcceptableLag {
 		return noInstance
 	}
-	ready, nearest := noInstance, noInstance
+	ready := noInstance
+	nearest := noInstance
 	for _, r := range p.ReplicasByTask[task] {
 		switch {
 		case !eligible(r):
@@ -150,7 +152,8 @@ func (p *taskPlacer) findMoreCaughtUpInstance(task, intended int, eligible func(
 				ready = r.InstanceIndex
 			}
 		case r.ChangelogLag < minLag:
-			nearest, minLag = r.InstanceIndex, r.ChangelogLag
+			nearest = r.InstanceIndex
+			minLag = r.ChangelogLag
 		}
 	}
 	if ready != noInstance {
@@ -174,7 +177,8 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 	if source == noInstance {
 		return noInstance
 	}
-	x.ActiveInstance, p.needsProbingRebalance = source, true
+	x.ActiveInstance = source
+	p.needsProbingRebalance = true
 	if i := slices.Index(x.StandbyInstances, source); i >= 0 { // If the chosen instance holds a standby, swap the active and standby roles; no warm-up replica is needed.
 		x.StandbyInstances[i] = intended
 		return noInstance
@@ -224,7 +228,8 @@ func (s *StreamsGroup) AssignToThreads(roster *GroupMemberList, tasks []TaskPlac
 	}
 	counts := make([]int, len(roster.Members))
 	for i, threads := range s.ThreadsByInstance {
-		quota, extra := len(active[i])/len(threads), len(active[i])%len(threads)
+		quota := len(active[i]) / len(threads)
+		extra := len(active[i]) % len(threads)
 		var rest []int
 		for _, t := range active[i] {
 			owner := current[t]

@@ -238,7 +238,8 @@ func checkBalanced(t *testing.T, members []groups.MemberSubscription, owners []g
 	counts := countByOwner(owners)
 	least, most := len(owners), 0
 	for i := range members {
-		least, most = min(least, counts[groups.OwnerIndex(i)]), max(most, counts[groups.OwnerIndex(i)])
+		least = min(least, counts[groups.OwnerIndex(i)])
+		most = max(most, counts[groups.OwnerIndex(i)])
 	}
 	if counts[groups.NoOwner] > 0 || most-least > 1 {
 		t.Fatalf("%v is assigned %v: from %d to %d, %d to nobody", members, owners, least, most, counts[groups.NoOwner])

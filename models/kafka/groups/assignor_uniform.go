@@ -12,10 +12,13 @@ func AssignUniform(members []MemberSubscription, topics []PartitionCount) []Owne
 		return owners
 	}
 	free := unownedPartitions(members, len(owners))
-	minQuota, extraPartitions := len(owners)/len(members), len(owners)%len(members) // Every member gets minQuota partitions, and extraPartitions of the members get one more.
+	// Every member gets minQuota partitions, and extraPartitions of the members get one more.
+	minQuota := len(owners) / len(members)
+	extraPartitions := len(owners) % len(members)
 	remainingQuota := make([]int, len(members))
 	for i := range members {
-		quota, getsExtra := minQuota, extraPartitions > 0
+		quota := minQuota
+		getsExtra := extraPartitions > 0
 		if getsExtra {
 			quota++
 		}
@@ -28,7 +31,8 @@ func AssignUniform(members []MemberSubscription, topics []PartitionCount) []Owne
 			quota--
 		}
 		if quota > 0 && getsExtra && len(members)-i > extraPartitions { // Leave the extra partition to a later member, which may already own minQuota+1 partitions.
-			quota, getsExtra = quota-1, false
+			quota--
+			getsExtra = false
 		}
 		if getsExtra {
 			extraPartitions--

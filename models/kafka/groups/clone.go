@@ -24,7 +24,9 @@ func (m *Member) CloneWithKey(key MemberKey, assigned []int32) Member {
 	t := *m
 	t.cfg.Member, t.key, t.unreadJoinResponse.Key = key.Member, key, key
 	t.wakeAt = sim.Never
-	t.isLeader, t.syncGroupAssignment, t.unreadJoinResponse.MemberList = false, nil, nil
+	t.isLeader = false
+	t.syncGroupAssignment = nil
+	t.unreadJoinResponse.MemberList = nil
 	t.previousAssignment = assigned
 	if len(t.ownedPartitions) > 0 {
 		t.ownedPartitions = assigned
@@ -43,7 +45,8 @@ func (g *Group) CloneMember(source, key MemberKey, assigned []int32) {
 		return
 	}
 	t := g.members[i]
-	t.key, t.sessionDeadline.wakeAt = key, sim.Never
+	t.key = key
+	t.sessionDeadline.wakeAt = sim.Never
 	t.subscription = t.subscription.cloneWithAssignment(assigned)
 	g.insertMember(t)
 }
@@ -69,7 +72,8 @@ func (g *Group) RemoveWithoutRebalance(key MemberKey) {
 // CloneForMember returns a copy of the request as it would be sent by a cloned member with the given key
 // and assigned partitions.
 func (r GroupRequest) CloneForMember(key MemberKey, assigned []int32) GroupRequest {
-	r.Key, r.GroupAssignment = key, nil
+	r.Key = key
+	r.GroupAssignment = nil
 	if r.Subscription != nil {
 		r.Subscription = r.Subscription.cloneWithAssignment(assigned)
 	}
@@ -78,7 +82,8 @@ func (r GroupRequest) CloneForMember(key MemberKey, assigned []int32) GroupReque
 
 // CloneForMember returns a copy of the response, addressed to the cloned member with the given key.
 func (r GroupResponse) CloneForMember(key MemberKey) GroupResponse {
-	r.Key, r.MemberList = key, nil
+	r.Key = key
+	r.MemberList = nil
 	return r
 }
 

@@ -10,7 +10,8 @@ func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []Parti
 		Protocol: membershipProtocol(g), Assignor: g.Config.Assignor, PartitionCounts: topics,
 	}
 	if g.IsShareGroup() {
-		c.IsShareGroup, c.AssignmentInterval = true, g.Config.Share.AssignmentInterval
+		c.IsShareGroup = true
+		c.AssignmentInterval = g.Config.Share.AssignmentInterval
 	}
 	if cluster.Version.IsBefore(scenario.V43) {
 		c.AssignmentInterval = 0

@@ -117,7 +117,8 @@ func (c *consumerGroup) state() GroupState {
 // triggers a new assignment. The caller must not modify known afterwards. In the classic protocol
 // the members detect new partitions themselves.
 func (g *Group) OnTopicMetadata(known []PartitionCount) {
-	g.consumerProtocol.knownPartitionCounts, g.consumerProtocol.metadataChanged = known, true
+	g.consumerProtocol.knownPartitionCounts = known
+	g.consumerProtocol.metadataChanged = true
 }
 
 func (g *Group) onConsumerProtocolRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
@@ -174,7 +175,8 @@ func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEff
 func (g *Group) updateMemberAssignment(now sim.Time, i int, reported *Subscription, out []GroupEffect) (changed bool, _ []GroupEffect) {
 	c := &g.consumerProtocol
 	if c.metadataChanged {
-		c.metadataChanged, changed = false, true
+		c.metadataChanged = false
+		changed = true
 		c.groupEpoch++
 	}
 	if c.groupEpoch > c.targetAssignmentEpoch && (c.targetComputedAt == sim.Never || now >= c.targetComputedAt.Add(g.cfg.AssignmentInterval)) {
@@ -238,7 +240,10 @@ func (c *consumerGroup) replaceStaticMember(staticIndex int, r GroupRequest) int
 	m := c.members[staticIndex]
 	former := m.key
 	c.removeMember(staticIndex)
-	m.key, m.leftTemporarily, m.epoch, m.previousEpoch = r.Key, false, 0, 0
+	m.key = r.Key
+	m.leftTemporarily = false
+	m.epoch = 0
+	m.previousEpoch = 0
 	m.subscription, m.sessionDeadline, m.rebalanceDeadline = r.Subscription, noDeadline(), noDeadline()
 	c.targetAssignment = c.targetAssignment.withMemberKeyReplaced(former, m.key)
 	for _, p := range m.assignedPartitions {
@@ -280,7 +285,8 @@ func (g *Group) onConsumerLeave(r GroupRequest, out []GroupEffect) []GroupEffect
 			c.reconciledMemberCount++
 		}
 		c.setPartitionOwner(NoMember(), m.partitionsPendingRevocation)
-		m.leftTemporarily, m.partitionsPendingRevocation = true, nil
+		m.leftTemporarily = true
+		m.partitionsPendingRevocation = nil
 		m.rebalanceDeadline.cancel()
 		out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
 	}

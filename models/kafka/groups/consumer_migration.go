@@ -42,7 +42,9 @@ func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []Gro
 	}
 	c.recountReconciledMembers()
 	g.clearClassicState()
-	g.pendingWrites, g.leader, g.upgradedToConsumerProtocol = g.pendingWrites[:0], NoMember(), true
+	g.pendingWrites = g.pendingWrites[:0]
+	g.leader = NoMember()
+	g.upgradedToConsumerProtocol = true
 	return append(out, GroupEffect{Kind: StoreGroupRecord, RecordVersion: g.lastRecordVersion, MemberCount: int32(len(c.members))})
 }
 
@@ -99,7 +101,8 @@ func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) [
 	out = m.startRebalanceTimeout(now, out) // The member must send its SyncGroup before the rebalance timeout expires.
 	out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
 	response := newResponse(r, NoGroupError)
-	response.Response.Generation, response.RecordVersion = m.epoch, g.lastRecordVersion
+	response.Response.Generation = m.epoch
+	response.RecordVersion = g.lastRecordVersion
 	return append(out, response)
 }
 

@@ -13,7 +13,8 @@ import (
 func (g *Group) updateTargetAssignment(now sim.Time) {
 	c := &g.consumerProtocol
 	c.targetAssignment = g.cfg.computeTargetAssignment(&c.consumerGroupState, c.knownPartitionCounts)
-	c.targetAssignmentEpoch, c.targetComputedAt = c.groupEpoch, now
+	c.targetAssignmentEpoch = c.groupEpoch
+	c.targetComputedAt = now
 	c.recountReconciledMembers()
 	g.completedRebalances++
 }
@@ -58,12 +59,15 @@ func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription
 	toRevoke := partitionDifference(m.assignedPartitions, target)
 	c.setPartitionOwner(NoMember(), m.partitionsPendingRevocation)
 	if len(toRevoke) > 0 && stillOwnsAnyPartition(reported, toRevoke) {
-		m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = partitionDifference(m.assignedPartitions, toRevoke), toRevoke, false
+		m.assignedPartitions = partitionDifference(m.assignedPartitions, toRevoke)
+		m.partitionsPendingRevocation = toRevoke
+		m.hasUnreleasedPartitions = false
 		m.previousEpoch = m.epoch
 		return true
 	}
 	c.setPartitionOwner(NoMember(), toRevoke)
-	assigned, unreleased := make([]int32, 0, len(target)), false
+	assigned := make([]int32, 0, len(target))
+	unreleased := false
 	for _, p := range target {
 		if c.ownerByPartition[p] == NoMember() || c.ownerByPartition[p] == m.key {
 			assigned = append(assigned, p)
@@ -73,8 +77,11 @@ func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription
 	}
 	c.setPartitionOwner(m.key, assigned)
 	changed = m.epoch != c.targetAssignmentEpoch || m.hasUnreleasedPartitions != unreleased || len(m.partitionsPendingRevocation) > 0 || !slices.Equal(m.assignedPartitions, assigned)
-	m.previousEpoch, m.epoch = m.epoch, c.targetAssignmentEpoch
-	m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = assigned, nil, unreleased
+	m.previousEpoch = m.epoch
+	m.epoch = c.targetAssignmentEpoch
+	m.assignedPartitions = assigned
+	m.partitionsPendingRevocation = nil
+	m.hasUnreleasedPartitions = unreleased
 	return changed
 }
 

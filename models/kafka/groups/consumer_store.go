@@ -28,7 +28,11 @@ func (g *Group) storeConsumerGroupRecord(record consumerGroupRecord, out []Group
 
 // withGroupState returns r with its version and group-level fields filled in.
 func (s *consumerGroupState) withGroupState(version int32, r consumerGroupRecord) consumerGroupRecord {
-	r.version, r.groupEpoch, r.targetAssignmentEpoch, r.targetAssignment, r.targetComputedAt = version, s.groupEpoch, s.targetAssignmentEpoch, s.targetAssignment, s.targetComputedAt
+	r.version = version
+	r.groupEpoch = s.groupEpoch
+	r.targetAssignmentEpoch = s.targetAssignmentEpoch
+	r.targetAssignment = s.targetAssignment
+	r.targetComputedAt = s.targetComputedAt
 	return r
 }
 
@@ -42,12 +46,16 @@ func (c *consumerGroup) onRecordCommitted(version int32, err GroupError) {
 		c.committedState.applyRecord(&c.pendingRecords[c.committedRecordCount])
 	}
 	if c.committedRecordCount == len(c.pendingRecords) {
-		c.pendingRecords, c.committedRecordCount = c.pendingRecords[:0], 0
+		c.pendingRecords = c.pendingRecords[:0]
+		c.committedRecordCount = 0
 	}
 }
 
 func (s *consumerGroupState) applyRecord(r *consumerGroupRecord) {
-	s.groupEpoch, s.targetAssignmentEpoch, s.targetAssignment, s.targetComputedAt = r.groupEpoch, r.targetAssignmentEpoch, r.targetAssignment, r.targetComputedAt
+	s.groupEpoch = r.groupEpoch
+	s.targetAssignmentEpoch = r.targetAssignmentEpoch
+	s.targetAssignment = r.targetAssignment
+	s.targetComputedAt = r.targetComputedAt
 	if r.isTombstone || r.member.isStatic { // Remove the stored member if it was deleted, or if a static member of the same instance replaces it.
 		s.members = slices.DeleteFunc(s.members, func(m consumerGroupMember) bool {
 			return m.key == r.member.key || m.isStatic && m.key.Member == r.member.key.Member
@@ -62,7 +70,8 @@ func (s *consumerGroupState) applyRecord(r *consumerGroupRecord) {
 // (onLoaded).
 func (g *Group) loadConsumerGroup(now sim.Time, out []GroupEffect) []GroupEffect {
 	c := &g.consumerProtocol
-	c.pendingRecords, c.committedRecordCount = c.pendingRecords[:0], 0
+	c.pendingRecords = c.pendingRecords[:0]
+	c.committedRecordCount = 0
 	members := append(c.members[:0], c.committedState.members...)
 	c.consumerGroupState = c.committedState
 	c.members = members
@@ -78,7 +87,8 @@ func (g *Group) loadConsumerGroup(now sim.Time, out []GroupEffect) []GroupEffect
 		out = m.updateRevocationTimeout(now, out)
 	}
 	c.recountReconciledMembers()
-	g.state, g.previousState = c.state(), GroupDead
+	g.state = c.state()
+	g.previousState = GroupDead
 	return out
 }
 

@@ -118,8 +118,10 @@ func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key Mem
 func (g *Group) changeMemberKey(i int, key MemberKey) int {
 	m := g.members[i]
 	former := m.key
-	m.key, m.sessionDeadline = key, noDeadline()
-	m.isNew, m.pendingSync = false, false
+	m.key = key
+	m.sessionDeadline = noDeadline()
+	m.isNew = false
+	m.pendingSync = false
 	wasLeader := g.leader == former
 	g.removeMember(i)
 	i = g.insertMember(m)

@@ -40,10 +40,13 @@ func (m *Member) startConsumerProtocol(now sim.Time, out []MemberEffect) []Membe
 		m.rejoinNeeded = m.cfg.rules.RunsInBackground
 		return m.runDueActions(now, out)
 	}
-	m.state, m.generation, m.rejoinNeeded = MemberStable, 1, false
+	m.state = MemberStable
+	m.generation = 1
+	m.rejoinNeeded = false
 	m.targetAssignment = m.initialAssignment
 	m.initialAssignment = nil
-	m.requestSentAt, m.nextHeartbeatAt = now, now.Add(m.cfg.HeartbeatInterval)
+	m.requestSentAt = now
+	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
 	out = m.setOwnedPartitions(m.targetAssignment.Partitions, out)
 	return m.runDueActions(now, out)
 }
@@ -56,7 +59,8 @@ func (m *Member) maybeReconcile(now sim.Time, out []MemberEffect) []MemberEffect
 		out = m.findCoordinator(out)
 	}
 	if m.cfg.IsShareConsumer && m.hasPendingAssignment && m.isRunning() && m.pendingRevocation == noRevocation { // ShareMembershipManager.poll
-		m.hasPendingAssignment, m.nextAssignment = false, m.targetAssignment.Partitions
+		m.hasPendingAssignment = false
+		m.nextAssignment = m.targetAssignment.Partitions
 		return m.finishReconciliation(out)
 	}
 	if !m.hasPendingAssignment || !m.canRebalance() {
@@ -80,7 +84,8 @@ func (m *Member) maybeReconcile(now sim.Time, out []MemberEffect) []MemberEffect
 func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
 	out = m.setOwnedPartitions(m.nextAssignment, out)
 	m.nextAssignment = nil
-	m.state, m.mustReportOwnedPartitions = MemberStable, true
+	m.state = MemberStable
+	m.mustReportOwnedPartitions = true
 	return out
 }
 
@@ -100,7 +105,9 @@ func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []
 		request.Subscription = m.newSubscription()
 	}
 	m.mustReportOwnedPartitions = false
-	m.inFlightHeartbeatSeq, m.nextHeartbeatAt, m.requestSentAt = request.Sequence, sim.Never, now
+	m.inFlightHeartbeatSeq = request.Sequence
+	m.nextHeartbeatAt = sim.Never
+	m.requestSentAt = now
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
@@ -121,14 +128,17 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 			return out // Ignore a response without a member epoch, which comes from a broker that is no longer the coordinator.
 		}
 		if m.generation == NoGeneration {
-			m.state, m.rejoinNeeded = MemberStable, false
+			m.state = MemberStable
+			m.rejoinNeeded = false
 		}
 		m.generation = r.Generation
 		if r.Assignment != nil && (m.targetAssignment == nil || !slices.Equal(m.targetAssignment.Partitions, r.Assignment.Partitions)) {
-			m.targetAssignment, m.hasPendingAssignment = r.Assignment, true
+			m.targetAssignment = r.Assignment
+			m.hasPendingAssignment = true
 		}
 	case NotCoordinator, CoordinatorNotAvailable:
-		m.hasCoordinator, m.mustReportOwnedPartitions = false, true
+		m.hasCoordinator = false
+		m.mustReportOwnedPartitions = true
 		if m.cfg.rules.RunsInBackground {
 			m.backOffHeartbeat(now)
 		}
@@ -150,7 +160,8 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 func (m *Member) backOffHeartbeat(now sim.Time) {
 	m.nextRetryAt = now.Add(m.cfg.backoffForRetry(m.retryCount))
 	m.retryCount++
-	m.nextHeartbeatAt, m.mustReportOwnedPartitions = m.nextRetryAt, true
+	m.nextHeartbeatAt = m.nextRetryAt
+	m.mustReportOwnedPartitions = true
 }
 
 // transitionToFenced handles the loss of membership, like the Java method of that name: the member
@@ -172,11 +183,17 @@ func (m *Member) transitionToFenced(err GroupError, out []MemberEffect) []Member
 // resetMembership drops the member's partitions and group state without notifying the coordinator.
 func (m *Member) resetMembership(out []MemberEffect) []MemberEffect {
 	out = m.losePartitions(out)
-	m.state, m.generation = MemberUnjoined, NoGeneration
-	m.pendingRevocation, m.revocationDeadline = noRevocation, sim.Never
-	m.targetAssignment, m.nextAssignment = nil, nil
-	m.rejoinNeeded, m.hasPendingAssignment, m.mustReportOwnedPartitions = false, false, false
-	m.inFlightHeartbeatSeq, m.nextHeartbeatAt = 0, sim.Never
+	m.state = MemberUnjoined
+	m.generation = NoGeneration
+	m.pendingRevocation = noRevocation
+	m.revocationDeadline = sim.Never
+	m.targetAssignment = nil
+	m.nextAssignment = nil
+	m.rejoinNeeded = false
+	m.hasPendingAssignment = false
+	m.mustReportOwnedPartitions = false
+	m.inFlightHeartbeatSeq = 0
+	m.nextHeartbeatAt = sim.Never
 	m.lastAbandonedSeq = m.lastRequestSeq
 	return out
 }

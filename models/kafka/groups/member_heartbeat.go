@@ -60,7 +60,8 @@ func (m *Member) HasUnansweredHeartbeat() bool { return m.unansweredHeartbeats >
 // the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
-	m.inFlightHeartbeatSeq, m.unansweredHeartbeats = 0, 0
+	m.inFlightHeartbeatSeq = 0
+	m.unansweredHeartbeats = 0
 	if m.cfg.rules.RunsInBackground {
 		m.earlyHeartbeatAt = sim.Never
 		if m.cfg.isCooperative() {
@@ -121,7 +122,9 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 		return m.markCoordinatorUnknown(now, out)
 	case !m.isInsidePoll && m.pollDeadline <= now:
 		out = m.sendLeave(out)
-		m.pollDeadline, m.hasMissedPoll, m.awaitsPoll = sim.Never, true, true
+		m.pollDeadline = sim.Never
+		m.hasMissedPoll = true
+		m.awaitsPoll = true
 		if m.cfg.usesConsumerProtocol() { // After a poll timeout, a consumer-protocol member stays out of the group until its next poll.
 			return m.resetMembership(out)
 		}
@@ -181,7 +184,8 @@ func (m *Member) resetRetriesAndSessionDeadline(now sim.Time) {
 // retryTimeout).
 func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.hasCoordinator = false
-	m.lastAbandonedSeq, m.unansweredHeartbeats = m.lastRequestSeq, 0
+	m.lastAbandonedSeq = m.lastRequestSeq
+	m.unansweredHeartbeats = 0
 	if m.cfg.usesConsumerProtocol() {
 		if m.inFlightHeartbeatSeq != 0 {
 			m.inFlightHeartbeatSeq = 0
@@ -215,7 +219,8 @@ func (m *Member) retryJoinOrSyncLater(now sim.Time) {
 		m.updateRetryDeadline(now, delay)
 		return
 	}
-	m.inFlightJoinSeq, m.inFlightSyncSeq = 0, 0
+	m.inFlightJoinSeq = 0
+	m.inFlightSyncSeq = 0
 	m.rejoinNeeded = true
 	m.nextRetryAt = now.Add(m.cfg.RetryBackoff)
 }

@@ -14,7 +14,8 @@ import (
 // coordinator never answers.
 func TestJavaMemberLimitsUnansweredHeartbeats(t *testing.T) {
 	s := newGroupSimFromScript(t, &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "heartbeat", Vals: []string{"1ms"}}}})
-	member, now := s.members[0], sim.Time(0)
+	member := s.members[0]
+	now := sim.Time(0)
 	member.Start(now, nil)
 	member.OnPoll(now, nil)
 	join := member.OnCoordinatorFound(now, nil)[0].Request

@@ -11,7 +11,8 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.cfg.rules.RunsInBackground {
 		return out
 	}
-	m.isInsidePoll, m.awaitsPoll = true, false
+	m.isInsidePoll = true
+	m.awaitsPoll = false
 	m.pollDeadline = sim.Never
 	m.rejoinNeeded = m.rejoinNeeded || m.cfg.usesConsumerProtocol() && m.generation == NoGeneration
 	if !m.hasCoordinator {
@@ -188,7 +189,8 @@ func (m *Member) OnResponse(now sim.Time, r GroupResponse, out []MemberEffect) [
 	if r.Kind == JoinGroup && !m.cfg.rules.SyncsInBackground && !m.isInsidePoll {
 		// Hold the JoinGroup response until the application polls again. Java's heartbeat thread is
 		// disabled during a join, so nothing reads the socket before then.
-		m.unreadJoinResponse, m.hasUnreadJoinResponse = r, true
+		m.unreadJoinResponse = r
+		m.hasUnreadJoinResponse = true
 		return out
 	}
 	out = m.handleResponse(now, r, out)

@@ -143,7 +143,8 @@ func (m *Member) newSubscription() *Subscription {
 		Generation:       m.generation,
 	}
 	if !m.cfg.rules.RunsInBackground && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
-		s.OwnedPartitions, s.Generation = m.previousAssignment, m.previousGeneration
+		s.OwnedPartitions = m.previousAssignment
+		s.Generation = m.previousGeneration
 	}
 	return s
 }
@@ -171,12 +172,15 @@ func (m *Member) resendJoinOrSync(now sim.Time, out []MemberEffect) []MemberEffe
 // cooperative member that must give up partitions revokes them now and rejoins. kgo and librdkafka
 // commit them first, whereas Java already committed before joining.
 func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.hasPendingAssignment, m.joinedAt = false, now
+	m.hasPendingAssignment = false
+	m.joinedAt = now
 	m.needsJoinPrepare = true
-	m.retryCount, m.sessionFailureCount = 0, 0
+	m.retryCount = 0
+	m.sessionFailureCount = 0
 	assignment := m.pendingGroupAssignment.PartitionsOf(m.key)
 	m.pendingGroupAssignment = nil
-	m.previousAssignment, m.previousGeneration = assignment, m.generation
+	m.previousAssignment = assignment
+	m.previousGeneration = m.generation
 	if !m.cfg.rules.HeartbeatsWhileSyncing {
 		m.startHeartbeats(now)
 	}
@@ -204,7 +208,8 @@ func (m *Member) setOwnedPartitions(assignment []int32, out []MemberEffect) []Me
 	added := partitionDifference(assignment, m.ownedPartitions)
 	m.ownedPartitions = assignment
 	if len(added) > 0 {
-		m.hasMissedPoll, m.hasFailedRequest = false, false
+		m.hasMissedPoll = false
+		m.hasFailedRequest = false
 		out = append(out, MemberEffect{Kind: AssignPartitions, Partitions: added})
 	}
 	return out
@@ -230,7 +235,8 @@ func (m *Member) losePartitions(out []MemberEffect) []MemberEffect {
 	if len(m.ownedPartitions) > 0 {
 		out = append(out, MemberEffect{Kind: LosePartitions, Partitions: m.ownedPartitions})
 	}
-	m.ownedPartitions, m.hasStaleAssignment = nil, false
+	m.ownedPartitions = nil
+	m.hasStaleAssignment = false
 	return out
 }
 

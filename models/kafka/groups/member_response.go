@@ -31,11 +31,13 @@ func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffec
 		return m.enterGeneration(now, r, out)
 	case MemberIDRequired:
 		m.inFlightJoinSeq = 0
-		m.key, m.generation = r.Key, NoGeneration
+		m.key = r.Key
+		m.generation = NoGeneration
 	case UnknownMemberID:
 		m.inFlightJoinSeq = 0
 		if m.cfg.rules.RunsInBackground {
-			m.key.Incarnation, m.hasStaleAssignment = NoIncarnation, len(m.ownedPartitions) > 0
+			m.key.Incarnation = NoIncarnation
+			m.hasStaleAssignment = len(m.ownedPartitions) > 0
 		} else {
 			m.resetGeneration(true)
 		}
@@ -54,7 +56,8 @@ func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffec
 // enterGeneration starts the sync phase of a new generation. The leader computes the assignment.
 func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
 	m.resetRetriesAndSessionDeadline(now)
-	m.key, m.generation = r.Key, r.Generation
+	m.key = r.Key
+	m.generation = r.Generation
 	m.generationStartSeq = m.lastRequestSeq
 	m.isLeader = r.Leader == r.Key
 	m.syncGroupAssignment = nil
@@ -83,7 +86,8 @@ func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffec
 		m.inFlightSyncSeq = 0
 		m.state = MemberStable
 		m.rejoinNeeded = false
-		m.pendingGroupAssignment, m.hasPendingAssignment = r.GroupAssignment, true
+		m.pendingGroupAssignment = r.GroupAssignment
+		m.hasPendingAssignment = true
 	case RebalanceInProgress:
 		m.inFlightSyncSeq = 0
 		m.rejoinNeeded = true
@@ -115,7 +119,8 @@ func (m *Member) resetGeneration(forgetID bool) {
 	if forgetID {
 		m.key.Incarnation = NoIncarnation
 	}
-	m.rejoinNeeded, m.needsJoinPrepare = true, true
+	m.rejoinNeeded = true
+	m.needsJoinPrepare = true
 	m.isLeader = false
 	m.clearInFlightRequests()
 }
@@ -128,7 +133,8 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 	switch m.pendingRevocation {
 	case revokeBeforeJoin, revokeAfterSync, revokeToReconcile:
 		m.sessionFailed = true
-		m.nextHeartbeatAt, m.earlyHeartbeatAt = sim.Never, sim.Never
+		m.nextHeartbeatAt = sim.Never
+		m.earlyHeartbeatAt = sim.Never
 		return out
 	case revokeToClose:
 		return out
@@ -145,7 +151,8 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.cfg.rules.RejoinsAsNewMember {
 		m.key.Incarnation = NoIncarnation
 	}
-	m.rejoinNeeded, m.needsJoinPrepare = true, false
+	m.rejoinNeeded = true
+	m.needsJoinPrepare = false
 	m.isLeader = false
 	m.clearInFlightRequests()
 	return out
@@ -153,9 +160,14 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 
 // clearInFlightRequests discards the requests and responses of the generation that ended.
 func (m *Member) clearInFlightRequests() {
-	m.inFlightJoinSeq, m.inFlightSyncSeq, m.inFlightHeartbeatSeq = 0, 0, 0
-	m.needsResend, m.hasUnreadJoinResponse, m.hasPendingAssignment = false, false, false
-	m.pendingGroupAssignment, m.syncGroupAssignment = nil, nil
+	m.inFlightJoinSeq = 0
+	m.inFlightSyncSeq = 0
+	m.inFlightHeartbeatSeq = 0
+	m.needsResend = false
+	m.hasUnreadJoinResponse = false
+	m.hasPendingAssignment = false
+	m.pendingGroupAssignment = nil
+	m.syncGroupAssignment = nil
 }
 
 // failFatally ends the membership permanently, for example because another process took the

@@ -26,7 +26,9 @@ func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *gro
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second, IsStatic: r.IntN(4) == 0,
 	}
 	if r.IntN(2) == 0 {
-		cfg.Client, cfg.MaxPollInterval, cfg.RebalanceTimeout = scenario.FranzGo, scenario.Forever, time.Minute
+		cfg.Client = scenario.FranzGo
+		cfg.MaxPollInterval = scenario.Forever
+		cfg.RebalanceTimeout = time.Minute
 	}
 	if r.IntN(2) == 0 {
 		cfg.Assignor = scenario.StickyAssignor
@@ -35,7 +37,8 @@ func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *gro
 		}
 	}
 	if protocol == scenario.ConsumerProtocol {
-		cfg.Protocol, cfg.HeartbeatInterval = protocol, 5*time.Second
+		cfg.Protocol = protocol
+		cfg.HeartbeatInterval = 5 * time.Second
 	}
 	for range 1 + r.IntN(3) {
 		cfg.PartitionCounts = append(cfg.PartitionCounts, groups.PartitionCount(1+r.IntN(8)))
@@ -182,7 +185,8 @@ func TestHeartbeatsAllocateNothing(t *testing.T) {
 		t.Fatalf("the member has %v", s.members[0].OwnedPartitions())
 	}
 	now := s.now
-	memberEffects, groupEffects := make([]groups.MemberEffect, 0, 8), make([]groups.GroupEffect, 0, 8)
+	memberEffects := make([]groups.MemberEffect, 0, 8)
+	groupEffects := make([]groups.GroupEffect, 0, 8)
 	heartbeats := 0
 	allocations := testing.AllocsPerRun(1000, func() {
 		now = now.Add(3 * time.Second)

@@ -21,7 +21,8 @@ func (g *Group) prepareRebalanceOrCompleteJoin(now sim.Time, out []GroupEffect) 
 }
 
 func (g *Group) transitionTo(to GroupState) {
-	g.previousState, g.state = g.state, to
+	g.previousState = g.state
+	g.state = to
 }
 
 // prepareRebalance starts a join phase. Only a group that was empty waits for
@@ -100,7 +101,8 @@ func (g *Group) onJoinTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 // new generation to the others (completeClassicGroupJoin).
 func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.joinDeadline.cancel()
-	g.isInitialRebalance, g.newMemberAdded = false, false
+	g.isInitialRebalance = false
+	g.newMemberAdded = false
 	for i, m := range slices.Backward(g.members) {
 		if !m.awaitingJoin && !m.isStatic {
 			g.removeLateMember(i)
@@ -176,7 +178,8 @@ func (g *Group) onSync(r GroupRequest, out []GroupEffect) []GroupEffect {
 	case GroupPreparingRebalance:
 		return append(out, newResponse(r, RebalanceInProgress))
 	case GroupCompletingRebalance:
-		m.awaitingSync, m.syncRequestSequence = true, r.Sequence
+		m.awaitingSync = true
+		m.syncRequestSequence = r.Sequence
 		m.pendingSync = false
 		if r.Key == g.leader {
 			return g.storeSnapshot(pendingWrite{reason: writeForAssignment, assignment: r.GroupAssignment}, out)

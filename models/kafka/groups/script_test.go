@@ -58,14 +58,20 @@ func newGroupSimFromScript(t *testing.T, d *datadriven.TestData) *groupSim {
 	}
 	if kafkatest.WordArg(d, "client", "java") == "kgo" {
 		cfg.Client = scenario.FranzGo
-		cfg.MaxPollInterval, cfg.RebalanceTimeout, cfg.RequestTimeout = scenario.Forever, time.Minute, 10*time.Second
-		cfg.RetryBackoff, cfg.RetryBackoffMax = 250*time.Millisecond, 5*time.Second
+		cfg.MaxPollInterval = scenario.Forever
+		cfg.RebalanceTimeout = time.Minute
+		cfg.RequestTimeout = 10 * time.Second
+		cfg.RetryBackoff = 250 * time.Millisecond
+		cfg.RetryBackoffMax = 5 * time.Second
 	}
 	if kafkatest.WordArg(d, "protocol", "eager") == "cooperative" {
-		cfg.Protocol, cfg.Assignor = scenario.Cooperative, scenario.StickyAssignor
+		cfg.Protocol = scenario.Cooperative
+		cfg.Assignor = scenario.StickyAssignor
 	}
 	if kafkatest.WordArg(d, "protocol", "") == "consumer" {
-		cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
+		cfg.Protocol = scenario.ConsumerProtocol
+		cfg.Assignor = scenario.StickyAssignor
+		cfg.HeartbeatInterval = 5 * time.Second
 	}
 	switch kafkatest.WordArg(d, "assignor", "") {
 	case "sticky":

@@ -75,7 +75,9 @@ func newGroupSim(t *testing.T, group groups.GroupConfig, members []groups.Member
 	for _, topic := range members[0].PartitionCounts {
 		partitions += int(topic)
 	}
-	group.Protocol, group.Assignor, group.PartitionCounts = members[0].Protocol, members[0].Assignor, members[0].PartitionCounts
+	group.Protocol = members[0].Protocol
+	group.Assignor = members[0].Assignor
+	group.PartitionCounts = members[0].PartitionCounts
 	s := &groupSim{
 		t: t, memberConfigs: members, protocolMigrationAt: sim.Never, group: groups.NewGroup(group), messageDelay: delay, recordCommitDelay: 2 * time.Millisecond,
 		apps: make([]consumerApplication, len(members)), lastDeliveryTimes: make([][2]sim.Time, len(members)),
@@ -140,7 +142,9 @@ func (s *groupSim) startMember(i int) {
 // migrateToConsumerProtocol switches member i to the consumer protocol for its next start.
 func (s *groupSim) migrateToConsumerProtocol(i int) {
 	cfg := s.memberConfigs[i]
-	cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
+	cfg.Protocol = scenario.ConsumerProtocol
+	cfg.Assignor = scenario.StickyAssignor
+	cfg.HeartbeatInterval = 5 * time.Second
 	s.members[i].MigrateToConsumerProtocol(cfg)
 }
 
@@ -193,7 +197,8 @@ func (s *groupSim) failCoordinator(d time.Duration) {
 }
 
 func (s *groupSim) applyMemberEffects(i int, effects []groups.MemberEffect) {
-	incarnation, m := s.apps[i].incarnation, s.members[i]
+	incarnation := s.apps[i].incarnation
+	m := s.members[i]
 	for _, e := range effects {
 		switch e.Kind {
 		case groups.SendToCoordinator:
@@ -231,7 +236,8 @@ func (s *groupSim) sendRequest(i int, r groups.GroupRequest) {
 	if r.Kind != groups.GroupHeartbeat {
 		s.logf("%v sends %v", r.Key, r.Kind)
 	}
-	incarnation, epoch := s.apps[i].incarnation, s.coordinatorEpoch
+	incarnation := s.apps[i].incarnation
+	epoch := s.coordinatorEpoch
 	name := requestKey(i, r.Sequence)
 	s.scheduleAfter(s.members[i].RequestTimeout(r.Kind), func() {
 		if !s.answeredRequests[name] {

@@ -46,7 +46,8 @@ type pendingWrite struct {
 // topic.
 func (g *Group) storeSnapshot(s pendingWrite, out []GroupEffect) []GroupEffect {
 	g.lastRecordVersion++
-	s.version, s.generation = g.lastRecordVersion, g.generation
+	s.version = g.lastRecordVersion
+	s.generation = g.generation
 	if s.reason != writeForAssignment {
 		s.assignment = g.assignment
 	}
@@ -128,7 +129,8 @@ func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupErro
 		out = append(out, effect)
 		subscription := s.previousMember.subscription
 		i = g.changeMemberKey(i, s.previousMember.key)
-		g.members[i].subscription, g.members[i].awaitingJoin = subscription, false
+		g.members[i].subscription = subscription
+		g.members[i].awaitingJoin = false
 		return g.renewSession(now, i, out)
 	}
 	if !m.awaitingJoin {
@@ -155,13 +157,20 @@ func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
 	if g.usesConsumerProtocol() {
 		return g.loadConsumerGroup(now, out)
 	}
-	g.consumerProtocol.pendingRecords, g.consumerProtocol.committedRecordCount = g.consumerProtocol.pendingRecords[:0], 0 // Discard the records of a protocol upgrade that was never committed.
-	g.state, g.previousState = GroupEmpty, GroupDead
+	// Discard the records of a protocol upgrade that was never committed.
+	g.consumerProtocol.pendingRecords = g.consumerProtocol.pendingRecords[:0]
+	g.consumerProtocol.committedRecordCount = 0
+	g.state = GroupEmpty
+	g.previousState = GroupDead
 	if g.committedSnapshot == nil {
-		g.generation, g.leader, g.assignment = 0, NoMember(), nil
+		g.generation = 0
+		g.leader = NoMember()
+		g.assignment = nil
 		return out
 	}
-	g.generation, g.leader, g.assignment = g.committedSnapshot.generation, g.committedSnapshot.leader, g.committedSnapshot.assignment
+	g.generation = g.committedSnapshot.generation
+	g.leader = g.committedSnapshot.leader
+	g.assignment = g.committedSnapshot.assignment
 	for _, m := range g.committedSnapshot.members {
 		g.members = append(g.members, classicGroupMember{key: m.key, isStatic: m.isStatic, subscription: m.subscription, sessionDeadline: noDeadline()})
 	}
@@ -202,5 +211,6 @@ func (g *Group) clearClassicState() {
 	g.members = g.members[:0]
 	g.pendingMembers = g.pendingMembers[:0]
 	g.joinDeadline, g.syncDeadline = noDeadline(), noDeadline()
-	g.isInitialRebalance, g.newMemberAdded = false, false
+	g.isInitialRebalance = false
+	g.newMemberAdded = false
 }

@@ -22,7 +22,8 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 			if reread < 0 {
 				t.Fatalf("lag %d at %d: %d records are skipped", want.lag, end, -reread)
 			}
-			sum, maximum = sum+reread, max(maximum, reread)
+			sum += reread
+			maximum = max(maximum, reread)
 		}
 		// The reference figures come from a sample of log end offsets, so they may miss the maximum
 		// by a few records.

@@ -115,8 +115,12 @@ func (a *accumulator) reset() {
 	a.brokersToDrain.clear()
 	copy(a.leaderlessPartitions, a.allPartitions)
 	a.hasBrokersToDrain = false
-	a.incompleteBatches, a.lingeringBatches = emptyBatchList(), emptyBatchList()
-	a.isBufferExhausted, a.mayAdmitRecords, a.recordCount, a.memoryUsed = false, false, 0, 0
+	a.incompleteBatches = emptyBatchList()
+	a.lingeringBatches = emptyBatchList()
+	a.isBufferExhausted = false
+	a.mayAdmitRecords = false
+	a.recordCount = 0
+	a.memoryUsed = 0
 	a.usedPartitionCount = 0
 }
 

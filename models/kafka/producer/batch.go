@@ -240,7 +240,8 @@ func (a *accumulator) releaseBatch(b BatchID) {
 // delay lets the caller read them while it handles that call's effects.
 func (a *accumulator) recycleBatches() {
 	for _, b := range a.batchesToRecycle {
-		a.batches[b].state, a.batches[b].NextInRequest = batchFree, a.firstFreeBatch
+		a.batches[b].state = batchFree
+		a.batches[b].NextInRequest = a.firstFreeBatch
 		a.firstFreeBatch = b
 	}
 	a.batchesToRecycle = a.batchesToRecycle[:0]

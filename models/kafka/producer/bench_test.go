@@ -83,7 +83,8 @@ func newSteadyStateDriver(client scenario.Client, size unit.Bytes) *steadyStateD
 }
 
 func (s *steadyStateDriver) applyEffects(effects []Effect) {
-	metadata, connect := false, kafka.NoBroker
+	metadata := false
+	connect := kafka.NoBroker
 	for i := range effects {
 		switch e := &effects[i]; e.Kind {
 		case ScheduleWakeUp:
@@ -118,7 +119,8 @@ func (s *steadyStateDriver) sendRecord() {
 		r := s.inFlight[s.oldestInFlightIndex]
 		s.oldestInFlightIndex++
 		if s.oldestInFlightIndex == len(s.inFlight) {
-			s.inFlight, s.oldestInFlightIndex = s.inFlight[:0], 0
+			s.inFlight = s.inFlight[:0]
+			s.oldestInFlightIndex = 0
 		} else if s.oldestInFlightIndex == 512 {
 			s.inFlight, s.oldestInFlightIndex = s.inFlight[:copy(s.inFlight, s.inFlight[s.oldestInFlightIndex:])], 0
 		}

@@ -55,7 +55,9 @@ func (q *recordQueue) push(r waitingRecord) {
 			q.spareBlock = new(recordBlock)
 		}
 		q.lastBlock.next = q.spareBlock
-		q.lastBlock, q.tail, q.spareBlock = q.spareBlock, 0, nil
+		q.lastBlock = q.spareBlock
+		q.tail = 0
+		q.spareBlock = nil
 	}
 	q.lastBlock.records[q.tail] = r
 	q.tail++
@@ -69,12 +71,19 @@ func (q *recordQueue) pop() {
 	case q.length == 0:
 		q.clear()
 	case q.head == recordsPerBlock:
-		q.spareBlock, q.firstBlock, q.head = q.firstBlock, q.firstBlock.next, 0
+		q.spareBlock = q.firstBlock
+		q.firstBlock = q.firstBlock.next
+		q.head = 0
 		q.spareBlock.next = nil
 	}
 }
 
-func (q *recordQueue) clear() { q.firstBlock, q.head, q.tail, q.length = q.lastBlock, 0, 0, 0 }
+func (q *recordQueue) clear() {
+	q.firstBlock = q.lastBlock
+	q.head = 0
+	q.tail = 0
+	q.length = 0
+}
 
 // SendRecord submits r on behalf of the application. If r was appended, batch is its batch and
 // previous is the preceding record in that batch, or NoRecord.

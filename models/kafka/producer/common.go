@@ -13,7 +13,8 @@ import (
 
 // BatchCapacity returns the bytes before compression, and the records, at which a batch is full.
 func BatchCapacity(rules *clientrules.Producer, c *scenario.ProducerConfig) (bytes unit.Bytes, records int64) {
-	bytes, records = c.BatchSize, unlimited
+	bytes = c.BatchSize
+	records = unlimited
 	if rules.GrowsOneBatch {
 		bytes = c.MaxRequestSize
 	}
@@ -82,7 +83,8 @@ func (p *Producer) fitsOpenBatch(now sim.Time, partition int32, r Record) bool {
 func (p *Producer) runLimitCommon(b *Batch) runLimit {
 	bytes, records := BatchCapacity(&p.rules, p.config)
 	if b.flags&batchLingering != 0 {
-		bytes, records = min(bytes, p.config.BatchSize), p.recordsToEndLinger()
+		bytes = min(bytes, p.config.BatchSize)
+		records = p.recordsToEndLinger()
 	}
 	return runLimit{records - int64(b.RecordCount) - 1, bytes - kgoBatchOverhead - b.uncompressedBytes, p.closingTime(b)}
 }
@@ -117,7 +119,8 @@ func (p *Producer) pickPartitionPerRecord(now sim.Time) int32 {
 
 // drainBatchesCommon builds a request. Unless it carries one partition, lingering batches go along with the ready ones.
 func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
-	b, d := &p.connections.brokers[id], drainedBatches{first: NoBatch, last: NoBatch}
+	b := &p.connections.brokers[id]
+	d := drainedBatches{first: NoBatch, last: NoBatch}
 	isOrdered := p.config.Acks != scenario.AcksNone && (p.rules.OneBatchInFlight || p.config.Idempotence || p.config.MaxInFlight == 1)
 	for partition := range p.acc.partitionsToDrain(id, p.acc.firstPartitionToDrain(id, b.nextDrainPartition)) {
 		q := &p.acc.partitions[partition]
@@ -133,7 +136,8 @@ func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Eff
 		out = p.expireBehindHead(now, q, out)
 		p.acc.drainBatch(&d, head)
 		p.sequenceTracker.assignSequence(&p.acc, q, head)
-		q.muted, b.nextDrainPartition = isOrdered, partition+1
+		q.muted = isOrdered
+		b.nextDrainPartition = partition + 1
 		p.acc.updateReadiness(now, partition)
 		if p.rules.OnePartitionPerRequest {
 			break
@@ -152,7 +156,8 @@ func (p *Producer) awaitConnection(now sim.Time, id kafka.BrokerID) {
 	led := p.acc.partitionsLedBy(id)
 	for partition := p.acc.readyPartitions.nextCommonMember(led, 0); partition >= 0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
 		q := &p.acc.partitions[partition]
-		q.muted, q.connectingTo = true, id
+		q.muted = true
+		q.connectingTo = id
 		p.acc.updateReadiness(now, partition)
 	}
 }
@@ -168,7 +173,8 @@ func (p *Producer) endConnectionAttempt(now sim.Time, id kafka.BrokerID, hasFail
 		if q.connectingTo != id {
 			continue
 		}
-		q.muted, q.connectingTo = false, kafka.NoBroker
+		q.muted = false
+		q.connectingTo = kafka.NoBroker
 		if hasFailed {
 			out = p.failQueuedAttempts(now, q, out)
 		}
@@ -188,7 +194,8 @@ func (p *Producer) failQueuedAttempts(now sim.Time, q *producerPartition, out []
 		out = p.endRun(now, id, out)
 		p.acc.dequeue(q, id)
 		p.acc.batches[id].flags |= batchClosed
-		out, id = p.retryOrFail(now, id, ProduceNetworkError, true, out), previous
+		out = p.retryOrFail(now, id, ProduceNetworkError, true, out)
+		id = previous
 	}
 	return out
 }

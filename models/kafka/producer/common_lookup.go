@@ -18,7 +18,8 @@ const minLookupInterval = time.Millisecond
 // startLookup sends a metadata request that is due.
 func (p *Producer) startLookup(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	m.inFlight, m.requestBroker = true, kafka.NoBroker
+	m.inFlight = true
+	m.requestBroker = kafka.NoBroker
 	switch {
 	case p.rules.OnlyOnTimer:
 		m.backoffUntil = now.Add(max(minLookupInterval, p.rng.UniformDuration(0, p.config.MetadataMaxAge)))
@@ -31,9 +32,12 @@ func (p *Producer) startLookup(now sim.Time, out []Effect) []Effect {
 // chooseLookupBroker returns a random one of the preferred brokers, or NoBroker if none is left. It skips those that
 // refuse connections, because the client would at once try the next.
 func (p *Producer) chooseLookupBroker() kafka.BrokerID {
-	chosen, best, ties := kafka.NoBroker, math.MaxInt, 0
+	chosen := kafka.NoBroker
+	best := math.MaxInt
+	ties := 0
 	for id := p.connections.firstBrokerID; id < len(p.connections.brokers); id++ {
-		b, rank := &p.connections.brokers[id], 0
+		b := &p.connections.brokers[id]
+		rank := 0
 		if b.missingFromMetadata || b.refusesConnections {
 			continue
 		}
@@ -44,7 +48,8 @@ func (p *Producer) chooseLookupBroker() kafka.BrokerID {
 			rank++
 		}
 		if rank < best {
-			best, ties = rank, 0
+			best = rank
+			ties = 0
 		}
 		if rank == best {
 			ties++
@@ -61,11 +66,13 @@ func (p *Producer) applyMetadataCommon(now sim.Time, partitions []PartitionMetad
 	isRejected := p.rules.RejectsLeaderlessMetadata && p.acc.partitions[0].leaderEpoch >= 0 &&
 		slices.ContainsFunc(partitions, func(v PartitionMetadata) bool { return v.Leader == kafka.NoBroker })
 	for i := range partitions {
-		q, v := &p.acc.partitions[i], &partitions[i]
+		q := &p.acc.partitions[i]
+		v := &partitions[i]
 		if isRejected || v.Epoch < q.leaderEpoch || now < q.breakerOpenUntil {
 			continue
 		}
-		q.leaderEpoch, q.allReplicasInSync = v.Epoch, v.AllReplicasInSync
+		q.leaderEpoch = v.Epoch
+		q.allReplicasInSync = v.AllReplicasInSync
 		if v.Leader != kafka.NoBroker {
 			q.failedLookups = 0
 		}
@@ -83,7 +90,8 @@ func (p *Producer) applyMetadataCommon(now sim.Time, partitions []PartitionMetad
 // failLookup handles a metadata request that got no response. The batches that waited for it are retried anyway.
 func (p *Producer) failLookup(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	m.inFlight, m.needsUpdate = false, true
+	m.inFlight = false
+	m.needsUpdate = true
 	if p.rules.OnlyOnTimer {
 		return out
 	}
@@ -126,7 +134,8 @@ func (p *Producer) endLookup(now sim.Time, isRejected bool, out []Effect) []Effe
 // scheduleLookupRetry delays the next metadata request if the last one left records without a leader. It reports
 // whether the client has used up the retries of its lookup.
 func (p *Producer) scheduleLookupRetry(now sim.Time, isRejected bool) (hasGivenUp bool) {
-	m, c := &p.metadata, &p.config.Library
+	m := &p.metadata
+	c := &p.config.Library
 	switch {
 	case !isRejected && !p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions):
 		m.lookupRetries = 0
@@ -135,9 +144,11 @@ func (p *Producer) scheduleLookupRetry(now sim.Time, isRejected bool) (hasGivenU
 	case int64(m.lookupRetries) < c.MetadataRetries:
 		m.lookupRetries++
 		m.lookupBackoff = p.nextBackoff(c.MetadataBackoff, m.lookupBackoff, m.lookupRetries)
-		m.needsUpdate, m.backoffUntil = true, max(m.backoffUntil, now.Add(m.lookupBackoff))
+		m.needsUpdate = true
+		m.backoffUntil = max(m.backoffUntil, now.Add(m.lookupBackoff))
 	default:
-		m.lookupRetries, hasGivenUp = 0, true
+		m.lookupRetries = 0
+		hasGivenUp = true
 	}
 	return hasGivenUp
 }
@@ -156,7 +167,8 @@ func (p *Producer) giveUpPartition(now sim.Time, q *producerPartition, out []Eff
 
 // handleLeaderlessBatches fails the batches that cannot wait for a leader, and requests metadata for the others.
 func (p *Producer) handleLeaderlessBatches(now sim.Time, out []Effect) []Effect {
-	waiting, leaderless := p.acc.nonEmptyPartitions, p.acc.leaderlessPartitions
+	waiting := p.acc.nonEmptyPartitions
+	leaderless := p.acc.leaderlessPartitions
 	for partition := waiting.nextCommonMember(leaderless, 0); partition >= 0; partition = waiting.nextCommonMember(leaderless, partition+1) {
 		q := &p.acc.partitions[partition]
 		for q.queue.head != NoBatch && !q.muted {

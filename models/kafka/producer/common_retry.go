@@ -79,9 +79,11 @@ func (p *Producer) retryOrFail(now sim.Time, id BatchID, code ProduceError, need
 
 // failureOutcomeCommon returns the outcome with which a batch fails after an error, or 0 if it is retried.
 func (p *Producer) failureOutcomeCommon(now sim.Time, q *producerPartition, b *Batch, code ProduceError) DeliveryOutcome {
-	isRetriable, canExpire := code.IsRetriable(), true
+	isRetriable := code.IsRetriable()
+	canExpire := true
 	if p.config.Idempotence {
-		isRetriable, canExpire = p.sequenceTracker.canRetryIdempotent(q, b, code), p.rules.Expiry != clientrules.ExpireAfterFailure
+		isRetriable = p.sequenceTracker.canRetryIdempotent(q, b, code)
+		canExpire = p.rules.Expiry != clientrules.ExpireAfterFailure
 	}
 	switch {
 	case !isRetriable:
@@ -106,14 +108,16 @@ func (p *Producer) chargeQueuedBatches(now sim.Time, q *producerPartition, out [
 		out = p.endRun(now, id, out)
 		b := &p.acc.batches[id]
 		next := b.linksByList[partitionQueueList].next
-		b.flags, b.backoff = (b.flags|batchClosed)^batchMissesAttempt, p.config.RetryBackoff
+		b.flags = (b.flags | batchClosed) ^ batchMissesAttempt
+		b.backoff = p.config.RetryBackoff
 		if b.flags&batchMissesAttempt != 0 {
 			b.failedAttempts++
 		}
 		if int64(b.failedAttempts) > p.config.Retries {
 			out = p.abandonBatch(now, id, OutcomeRetriesExhausted, out)
 		}
-		id, p.acc.mayAdmitRecords = next, true
+		id = next
+		p.acc.mayAdmitRecords = true
 	}
 	return out
 }
@@ -164,7 +168,8 @@ func (s *failedSends) backOff(id BatchID, until sim.Time) {
 
 // popEarliest removes the batch whose backoff ends first.
 func (s *failedSends) popEarliest() BatchID {
-	h, id := s.backingOff, s.backingOff[0].batch
+	h := s.backingOff
+	id := s.backingOff[0].batch
 	h[0] = h[len(h)-1]
 	h = slices.Delete(h, len(h)-1, len(h))
 	for i, child := 0, 1; child < len(h); i, child = child, 2*child+1 {

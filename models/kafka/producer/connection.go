@@ -77,7 +77,8 @@ func (c *connections) reset() {
 			c.brokers[b].maxInFlight = math.MaxInt
 		}
 	}
-	c.requests, c.firstFreeRequestIndex = c.requests[:0], noRequest
+	c.requests = c.requests[:0]
+	c.firstFreeRequestIndex = noRequest
 }
 
 // nextDeadline returns when the next request or write times out, or a backoff ends for which a batch waits.
@@ -124,7 +125,8 @@ func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Dur
 // attempts (ClusterConnectionStates.updateConnectionSetupTimeout).
 func (p *Producer) connect(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	b.state, b.lastAttemptAt = connectionPending, now
+	b.state = connectionPending
+	b.lastAttemptAt = now
 	timeout := p.config.ConnectTimeout
 	if p.rules.GrowsConnectTimeout {
 		timeout = p.jitteredBackoff(timeout, p.config.ConnectTimeoutMax, b.connectFailureCount)
@@ -142,10 +144,15 @@ func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []
 		return out
 	}
 	p.acc.recycleBatches()
-	b.state, b.unreachable, b.refusesConnections, b.isSecondDialAttempt = connectionOpen, false, false, false
+	b.state = connectionOpen
+	b.unreachable = false
+	b.refusesConnections = false
+	b.isSecondDialAttempt = false
 	out = p.endConnectionAttempt(now, id, false, out)
 	if p.rules.Reconnect != clientrules.BackOffPerRequest {
-		b.consecutiveFailures, b.connectFailureCount, b.backoffUntil = 0, 0, 0
+		b.consecutiveFailures = 0
+		b.connectFailureCount = 0
+		b.backoffUntil = 0
 	}
 	p.acc.markBrokerForDrain(id)
 	return p.runDueActions(now, out)
@@ -161,7 +168,9 @@ func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, cause Connec
 		return out
 	}
 	p.acc.recycleBatches()
-	b.state, b.unreachable, b.refusesConnections = connectionNone, true, cause == ConnectionRefused
+	b.state = connectionNone
+	b.unreachable = true
+	b.refusesConnections = cause == ConnectionRefused
 	switch {
 	case p.rules.ConnectUsesRetry:
 		out = p.endConnectionAttempt(now, id, true, out)
@@ -241,7 +250,8 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 func (p *Producer) timeOutOwnConnections(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
 	if b.state == connectionOpen {
-		b.state, b.unreachable = connectionNone, true
+		b.state = connectionNone
+		b.unreachable = true
 	}
 	out = p.failRequests(now, id, now, ProduceTimedOut, out)
 	if b.inFlightRequestCount == 0 {
@@ -254,8 +264,12 @@ func (p *Producer) timeOutOwnConnections(now sim.Time, id kafka.BrokerID, out []
 // dropConnection fails every request in flight to a broker, oldest first.
 func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceError, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	b.state, b.unreachable, b.refusesConnections = connectionNone, true, code == ProduceNetworkError
-	b.throttledUntil, b.unreadBytes, b.writeDeadline = 0, 0, sim.Never
+	b.state = connectionNone
+	b.unreachable = true
+	b.refusesConnections = code == ProduceNetworkError
+	b.throttledUntil = 0
+	b.unreadBytes = 0
+	b.writeDeadline = sim.Never
 	if p.metadata.isInFlightTo(id) {
 		out = p.failMetadataRequest(now, out)
 	}
@@ -264,7 +278,8 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 		p.backOffConnection(now, id)
 	}
 	if p.rules.Reconnect == clientrules.BackOffPerAttempt { // rd_kafka_broker_fail
-		b.backoffUntil, p.metadata.needsUpdate = b.reconnectBackoff.Until, true
+		b.backoffUntil = b.reconnectBackoff.Until
+		p.metadata.needsUpdate = true
 	}
 	return p.failRequests(now, id, sim.Never, code, out)
 }

@@ -45,7 +45,8 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition 
 		}
 		if q.needsSequenceReset {
 			q.needsSequenceReset = false
-			q.nextSequence, q.firstUnackedSequence = 0, 0
+			q.nextSequence = 0
+			q.firstUnackedSequence = 0
 		}
 	}
 	p.acc.drainBatch(d, head)
@@ -53,7 +54,9 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition 
 	batch.flags |= batchAwaitingResponse
 	if p.config.Idempotence {
 		batch.flags |= batchHasSequence
-		batch.ProducerID, batch.ProducerEpoch, batch.BaseSequence = p.sequenceTracker.producerID, p.sequenceTracker.epoch, q.nextSequence
+		batch.ProducerID = p.sequenceTracker.producerID
+		batch.ProducerEpoch = p.sequenceTracker.epoch
+		batch.BaseSequence = q.nextSequence
 	}
 	q.nextSequence = replication.IncrementSequence(q.nextSequence, batch.RecordCount)
 	q.inFlightBroker = id
@@ -150,7 +153,9 @@ func (a *accumulator) clearInFlight(now sim.Time, first BatchID) {
 func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
 	b := &p.connections.brokers[broker]
 	b.consecutiveFailures = 0
-	b.needsBackoff, b.gotStaleLeaderHint, b.needsMetadata = false, false, false
+	b.needsBackoff = false
+	b.gotStaleLeaderHint = false
+	b.needsMetadata = false
 	if !b.hasResponded {
 		b.hasResponded = true
 		if p.config.Idempotence {

@@ -30,7 +30,8 @@ func (p *Producer) appendRecordLibrdkafka(now sim.Time, r Record) (BatchID, int3
 	if !p.acc.hasRoomFor(r) {
 		return NoBatch, NoRecord
 	}
-	c, partition := p.config, r.Partition
+	c := p.config
+	partition := r.Partition
 	if partition == AnyPartition {
 		partition = p.newPartitionPicker(now).stickyPartitionLibrdkafka()
 	}
@@ -76,7 +77,8 @@ func (p *partitionPicker) stickyPartitionLibrdkafka() int32 {
 // drainBatchesLibrdkafka builds a request for one partition. The broker's ready partitions take
 // turns (rd_kafka_broker_produce_toppars).
 func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
-	b, led := &p.connections.brokers[id], p.acc.partitionsLedBy(id)
+	b := &p.connections.brokers[id]
+	led := p.acc.partitionsLedBy(id)
 	d := drainedBatches{first: NoBatch, last: NoBatch}
 	// With max.in.flight at its default of a million, only a full socket holds records back.
 	if b.inFlightBytes+requestHeaderBytes*unit.Bytes(b.inFlightRequestCount) >= p.socketCapacity() {
@@ -100,11 +102,13 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 // drainPartitionLibrdkafka takes as many of a partition's queued records as fit into one real batch.
 // An idempotent producer must resend each batch unchanged, so it takes only one.
 func (p *Producer) drainPartitionLibrdkafka(now sim.Time, q *producerPartition, d *drainedBatches, out []Effect) []Effect {
-	records, bytes := 0, kgoBatchOverhead
+	records := 0
+	bytes := kgoBatchOverhead
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
 		out = p.endRun(now, id, out)
 		b := &p.acc.batches[id]
-		records, bytes = records+int(b.RecordCount), bytes+b.uncompressedBytes
+		records += int(b.RecordCount)
+		bytes += b.uncompressedBytes
 		if d.count > 0 && (p.config.Idempotence || b.retryAt > now || records > p.config.Librdkafka.BatchRecords || bytes > p.config.BatchSize) {
 			break
 		}
@@ -123,7 +127,8 @@ func (p *Producer) requestDeadlineLibrdkafka(now sim.Time, first BatchID) sim.Ti
 }
 
 func (p *Producer) handleResponseLibrdkafka(now sim.Time, _ kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
-	partition, random := p.acc.batches[first].Partition, p.rng
+	partition := p.acc.batches[first].Partition
+	random := p.rng
 	for i, id := 0, first; id != NoBatch; i, id = i+1, p.acc.batches[id].NextInRequest {
 		p.rng = random // All records of a request get the same backoff jitter, so they stay together.
 		out = p.handleBatchResultLibrdkafka(now, id, &results[i], out)
@@ -185,7 +190,8 @@ func (p *Producer) applyMetadataLibrdkafka(now sim.Time, partitions []PartitionM
 			out = append(out, Effect{Kind: DisconnectFrom, Broker: kafka.BrokerID(id)})
 			out = p.dropConnection(now, kafka.BrokerID(id), ProduceNetworkError, out)
 		}
-		b.reconnectBackoff, b.backoffUntil = ReconnectBackoff{}, 0
+		b.reconnectBackoff = ReconnectBackoff{}
+		b.backoffUntil = 0
 		led := p.acc.partitionsLedBy(kafka.BrokerID(id))
 		if ForgetsNewLeader(&p.rng) {
 			for partition := led.nextCommonMember(led, 0); partition >= 0; partition = led.nextCommonMember(led, partition+1) {

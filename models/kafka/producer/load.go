@@ -82,7 +82,8 @@ func (p *Producer) SetLoad(source Load) {
 func (p *Producer) SetLoadShare(now sim.Time, share float64, fractions []float64) {
 	for i, fraction := range fractions {
 		s := &p.load.streams[i]
-		s.fraction, s.nextAt = fraction, 0
+		s.fraction = fraction
+		s.nextAt = 0
 		s.records.SetShare(now, share*fraction)
 		p.appendArrived(s, p.admittedUntil(now))
 		p.planRun(now, s)
@@ -118,7 +119,8 @@ func (l *load) setDue(s *stream, at sim.Time) {
 	case s.index == l.next:
 		for i, due := range l.dueAt {
 			if due < at {
-				l.next, at = i, due
+				l.next = i
+				at = due
 			}
 		}
 	}
@@ -150,7 +152,8 @@ func (p *Producer) admitArrivals(now sim.Time, out []Effect) []Effect {
 		out = p.unblockStreams(now, out)
 	}
 	for p.NextArrivalAt() <= now {
-		s, at := &l.streams[l.next], l.dueAt[l.next]
+		s := &l.streams[l.next]
+		at := l.dueAt[l.next]
 		if s.hasDeadline {
 			p.appendArrived(s, at)
 		} else {
@@ -170,7 +173,8 @@ func (p *Producer) admitArrivals(now sim.Time, out []Effect) []Effect {
 // submitNext submits the next record of a stream, which arrived at the given time.
 func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect) []Effect {
 	next := streamPosition{s.taken.count + 1, s.records.TotalSize(s.taken.count + 1)}
-	r, arrival := Record{ID: NoRecord, Partition: AnyPartition, Size: next.size - s.taken.size}, RecordRange{1, at, at}
+	r := Record{ID: NoRecord, Partition: AnyPartition, Size: next.size - s.taken.size}
+	arrival := RecordRange{1, at, at}
 	if p.load.HasKeys {
 		r.Partition = int32(s.index)
 	}
@@ -207,7 +211,9 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 
 // advanceTo marks the first count records as taken, and ends the run.
 func (s *stream) advanceTo(count int64) {
-	s.taken, s.runEnd, s.nextAt = streamPosition{count, s.records.TotalSize(count)}, count, 0
+	s.taken = streamPosition{count, s.records.TotalSize(count)}
+	s.runEnd = count
+	s.nextAt = 0
 	s.records.ForgetBefore(count)
 }
 
@@ -232,7 +238,8 @@ func reportRange(batch BatchID, outcome DeliveryOutcome, r RecordRange, out []Ef
 		return out
 	}
 	if r.Count > math.MaxInt32 {
-		half, middle := r.Count/2, r.FirstAt+(r.LastAt-r.FirstAt)/2
+		half := r.Count / 2
+		middle := r.FirstAt + (r.LastAt-r.FirstAt)/2
 		out = reportRange(batch, outcome, RecordRange{half, r.FirstAt, middle}, out)
 		return reportRange(batch, outcome, RecordRange{r.Count - half, middle, r.LastAt}, out)
 	}
@@ -243,7 +250,9 @@ func reportRange(batch BatchID, outcome DeliveryOutcome, r RecordRange, out []Ef
 // find none either. Unless memory is reserved per batch, neither would those of other streams.
 func (p *Producer) blockStream(now sim.Time, s *stream, at sim.Time) {
 	l := p.load
-	l.blockedAt, l.dropOutcome, s.isBlocked = min(l.blockedAt, at), p.maxBlockTimeoutOutcome(), true
+	l.blockedAt = min(l.blockedAt, at)
+	l.dropOutcome = p.maxBlockTimeoutOutcome()
+	s.isBlocked = true
 	switch {
 	case !p.rules.AllocatesBatches:
 		l.blockAllStreams()
@@ -251,7 +260,8 @@ func (p *Producer) blockStream(now sim.Time, s *stream, at sim.Time) {
 		// Records are being dropped, so every stream that needs a new batch would soon take an event to become blocked.
 		for i := range l.streams {
 			if other := &l.streams[i]; !other.isBlocked && !p.acc.nonEmptyPartitions.has(int32(i)) {
-				other.isBlocked, l.dueAt[i] = true, sim.Never
+				other.isBlocked = true
+				l.dueAt[i] = sim.Never
 			}
 		}
 	}
@@ -259,7 +269,8 @@ func (p *Producer) blockStream(now sim.Time, s *stream, at sim.Time) {
 
 func (l *load) blockAllStreams() {
 	for i := range l.streams {
-		l.streams[i].isBlocked, l.dueAt[i] = true, sim.Never
+		l.streams[i].isBlocked = true
+		l.dueAt[i] = sim.Never
 	}
 }
 
@@ -319,7 +330,8 @@ func (p *Producer) abandonLoad(now sim.Time, outcome DeliveryOutcome, out []Effe
 	for i := range l.streams {
 		out = p.endRun(now, l.streams[i].batch, out)
 	}
-	l.blockedAt, l.dropOutcome = min(l.blockedAt, now), outcome
+	l.blockedAt = min(l.blockedAt, now)
+	l.dropOutcome = outcome
 	l.blockAllStreams()
 	if wasBlocked {
 		out = p.discardBlockedRecords(now, out)
@@ -344,7 +356,9 @@ func (p *Producer) EstimateBufferUsage(now sim.Time) (records, waiting int, memo
 	if p.load == nil {
 		return records, p.WaitingRecordCount(), memory
 	}
-	inRuns, blocked, admittedUntil := 0.0, 0.0, p.admittedUntil(now)
+	inRuns := 0.0
+	blocked := 0.0
+	admittedUntil := p.admittedUntil(now)
 	for i := range p.load.streams {
 		s := &p.load.streams[i]
 		admitted := s.records.ExpectedCountBy(admittedUntil)

@@ -130,7 +130,8 @@ func (p *Producer) appendRun(s *stream, last int64, until sim.Time) {
 	}
 	s.unreported.add(RecordRange{last - before.count, firstAt, lastAt})
 	s.advanceTo(last)
-	b, size := &p.acc.batches[s.batch], s.taken.size-before.size
+	b := &p.acc.batches[s.batch]
+	size := s.taken.size - before.size
 	estimate := p.acc.estimateBatchSize(b.uncompressedBytes)
 	p.acc.growBatch(b, last-before.count, size)
 	if p.rules.AllocatesBatches {

@@ -110,7 +110,8 @@ func runLoad(t *testing.T, o Options, fractions []float64, isLoad bool) *loadDri
 		switch {
 		case len(d.callbacks) > 0 && d.callbacks[0].at <= d.now:
 			c := d.callbacks[0]
-			d.now, d.callbacks = c.at, d.callbacks[1:]
+			d.now = c.at
+			d.callbacks = d.callbacks[1:]
 			d.apply(t, c.input())
 		case d.now > sim.Time(2*loadDuration):
 			return d
@@ -124,14 +125,17 @@ func runLoad(t *testing.T, o Options, fractions []float64, isLoad bool) *loadDri
 }
 
 func (d *loadDriver) singleRecords(o workload.StreamOptions, fractions []float64) (nextAt func() sim.Time, send func() []Effect) {
-	streams, sent, due := make([]workload.RecordStream, len(fractions)), make([]int64, len(fractions)), make([]sim.Time, len(fractions))
+	streams := make([]workload.RecordStream, len(fractions))
+	sent := make([]int64, len(fractions))
+	due := make([]sim.Time, len(fractions))
 	for i, fraction := range fractions {
 		streams[i] = workload.NewRecordStream(o)
 		streams[i].SetShare(0, fraction)
 		due[i] = streams[i].ArrivalTime(1)
 	}
 	return func() sim.Time { return slices.Min(due) }, func() []Effect {
-		i, r := slices.Index(due, d.now), Record{Partition: AnyPartition, Size: loadRecordSize}
+		i := slices.Index(due, d.now)
+		r := Record{Partition: AnyPartition, Size: loadRecordSize}
 		if len(fractions) > 1 {
 			r.Partition = int32(i)
 		}
@@ -146,16 +150,29 @@ func (d *loadDriver) singleRecords(o workload.StreamOptions, fractions []float64
 func TestLoadFormsTheSameBatchesAsSingleRecords(t *testing.T) {
 	t.Parallel()
 	librdkafka := javaConfig()
-	librdkafka.BatchSize, librdkafka.MaxBlock, librdkafka.Idempotence, librdkafka.AdaptivePartitioner = unit.MiB, 0, false, false
-	librdkafka.Librdkafka.BatchRecords, librdkafka.Librdkafka.StickyLinger = 300, 31*time.Millisecond
+	librdkafka.BatchSize = unit.MiB
+	librdkafka.MaxBlock = 0
+	librdkafka.Idempotence = false
+	librdkafka.AdaptivePartitioner = false
+	librdkafka.Librdkafka.BatchRecords = 300
+	librdkafka.Librdkafka.StickyLinger = 31 * time.Millisecond
 	configs := map[scenario.Client]scenario.ProducerConfig{scenario.Java: javaConfig(), scenario.FranzGo: kgoConfig(), scenario.Librdkafka: librdkafka}
-	shrinkBuffer := func(o *Options) { o.Config.BufferMemory, o.Config.BufferRecords = 200_000, 1500 }
+	shrinkBuffer := func(o *Options) {
+		o.Config.BufferMemory = 200_000
+		o.Config.BufferRecords = 1500
+	}
 	variants := map[string]func(*Options){
-		"defaults":             func(*Options) {},
-		"compression":          func(o *Options) { o.Config.CompressionRatio, o.Config.Linger = 0.3, 90*time.Millisecond },
-		"exact fit":            func(o *Options) { o.Config.BatchSize = JavaBatchOverhead + 60*loadRecordSize },
-		"custom partitioner":   func(o *Options) { o.Partitioner = scenario.AvoidUnavailable },
-		"expiry":               func(o *Options) { o.Config.DeliveryTimeout, o.Config.Idempotence = 400*time.Millisecond, false },
+		"defaults": func(*Options) {},
+		"compression": func(o *Options) {
+			o.Config.CompressionRatio = 0.3
+			o.Config.Linger = 90 * time.Millisecond
+		},
+		"exact fit":          func(o *Options) { o.Config.BatchSize = JavaBatchOverhead + 60*loadRecordSize },
+		"custom partitioner": func(o *Options) { o.Partitioner = scenario.AvoidUnavailable },
+		"expiry": func(o *Options) {
+			o.Config.DeliveryTimeout = 400 * time.Millisecond
+			o.Config.Idempotence = false
+		},
 		"full buffer":          shrinkBuffer,
 		"full buffer, no wait": func(o *Options) { shrinkBuffer(o); o.Config.MaxBlock = 0 },
 		"full buffer, timeout": func(o *Options) { shrinkBuffer(o); o.Config.MaxBlock = 200 * time.Millisecond },

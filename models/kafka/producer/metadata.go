@@ -72,7 +72,8 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 			return out
 		}
 	}
-	m.inFlight, m.requestBroker = true, node
+	m.inFlight = true
+	m.requestBroker = node
 	if p.rules.Metadata == clientrules.MetadataAfterMinAge {
 		m.needsUpdate = false // Clear the flag on sending, so that a refresh requested while this request is in flight causes another one.
 	}
@@ -144,7 +145,8 @@ func (p *Producer) failMetadataRequest(now sim.Time, out []Effect) []Effect {
 // (Metadata.failedUpdate).
 func (p *Producer) recordMetadataFailure(now sim.Time) {
 	m := &p.metadata
-	m.inFlight, m.needsUpdate = false, true
+	m.inFlight = false
+	m.needsUpdate = true
 	m.consecutiveFailures++
 	m.unchangedResponseCount = 0
 	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.consecutiveFailures-1)
@@ -165,10 +167,13 @@ func (p *Producer) OnMetadata(now sim.Time, partitions []PartitionMetadata, out 
 		panic("producer: a metadata view has a number of partitions that the topic never has")
 	}
 	p.acc.recycleBatches()
-	m.hasReceivedMetadata, m.inFlight, m.consecutiveFailures = true, false, 0
+	m.hasReceivedMetadata = true
+	m.inFlight = false
+	m.consecutiveFailures = 0
 	m.lastSuccessAt = now.Add(-m.initialAge)
 	m.initialAge = 0
-	p.knownPartitionCount, p.acc.mayAdmitRecords = len(partitions), true
+	p.knownPartitionCount = len(partitions)
+	p.acc.mayAdmitRecords = true
 	return p.runDueActions(now, p.steps.applyMetadata(p, now, partitions, out))
 }
 
@@ -180,7 +185,8 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 	m.needsUpdate = false
 	m.unchangedResponseCount++
 	for i := range partitions {
-		partition, v := int32(i), &partitions[i]
+		partition := int32(i)
+		v := &partitions[i]
 		q := &p.acc.partitions[partition]
 		if v.Epoch < q.leaderEpoch {
 			continue // Ignore stale metadata, which comes from a broker that lags behind the controller.
@@ -188,7 +194,8 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 		if v.Epoch > q.leaderEpoch {
 			m.unchangedResponseCount = 0
 		}
-		q.leaderEpoch, q.allReplicasInSync = v.Epoch, v.AllReplicasInSync
+		q.leaderEpoch = v.Epoch
+		q.allReplicasInSync = v.AllReplicasInSync
 		p.acc.setLeader(partition, v.Leader)
 		p.acc.updateReadiness(now, partition)
 	}
@@ -201,7 +208,8 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 func (p *Producer) applyMetadataKgo(now sim.Time, partitions []PartitionMetadata, out []Effect) []Effect {
 	p.metadata.backoffUntil = now.Add(max(p.config.MetadataMinAge, kgoMinMetadataInterval))
 	for i := range partitions {
-		partition, v := int32(i), &partitions[i]
+		partition := int32(i)
+		v := &partitions[i]
 		q := &p.acc.partitions[partition]
 		if v.Leader == kafka.NoBroker || v.Epoch < q.leaderEpoch {
 			if v.Leader == kafka.NoBroker {
@@ -212,7 +220,8 @@ func (p *Producer) applyMetadataKgo(now sim.Time, partitions []PartitionMetadata
 			p.metadata.needsUpdate = true
 			continue
 		}
-		q.hasMetadataLoadError, q.allReplicasInSync = false, v.AllReplicasInSync
+		q.hasMetadataLoadError = false
+		q.allReplicasInSync = v.AllReplicasInSync
 		if v.Leader != q.leader || v.Epoch != q.leaderEpoch {
 			q.lastSendSucceeded = false
 		}

@@ -106,10 +106,13 @@ func (p *partitionPicker) pickAmongAllPartitions(adaptive bool) int32 {
 	if !adaptive {
 		return int32(p.rng.IntN(p.knownPartitionCount))
 	}
-	nonEmpty, fullWeight, queued := p.acc.nonEmptyPartitions, 1, 0
+	nonEmpty := p.acc.nonEmptyPartitions
+	fullWeight := 1
+	queued := 0
 	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >= 0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
 		length := int(p.acc.partitions[partition].queuedBatchCount)
-		fullWeight, queued = max(fullWeight, length+1), queued+length
+		fullWeight = max(fullWeight, length+1)
+		queued += length
 	}
 	// Each partition has fullWeight consecutive numbers. Skip as many of its last ones as it has batches.
 	drawn := p.rng.IntN(p.knownPartitionCount*fullWeight - queued)

@@ -70,7 +70,8 @@ func TestJavaPartitionerPrefersShorterQueues(t *testing.T) {
 	p.acc.usedPartitionCount = 2 // Pretend that one partition has had no batch yet, which makes the choice uniform.
 	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 
-	p.config.AdaptivePartitioner, p.acc.usedPartitionCount = false, 3
+	p.config.AdaptivePartitioner = false
+	p.acc.usedPartitionCount = 3
 	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 }
 
@@ -84,7 +85,8 @@ func TestKgoPartitionerWeightsByInverseBacklog(t *testing.T) {
 
 func TestIndexSet(t *testing.T) {
 	t.Parallel()
-	s, all := make(indexSet, 3), make(indexSet, 3)
+	s := make(indexSet, 3)
+	all := make(indexSet, 3)
 	for i := range int32(192) {
 		all.add(i)
 	}

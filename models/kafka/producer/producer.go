@@ -139,9 +139,12 @@ func (p *Producer) reset(id int64) {
 	p.connections.reset()
 	p.sequenceTracker = sequenceTracker{enabled: p.sequenceTracker.enabled, producerID: id}
 	p.waitingRecords.clear()
-	p.metadata, p.sends = producerMetadata{}, failedSends{}
-	p.stickyPartition, p.lastRoundRobinPartition = stickyPartition{partition: AnyPartition}, AnyPartition
-	p.wakeAt, p.nextScanAt = sim.Never, sim.Never
+	p.metadata = producerMetadata{}
+	p.sends = failedSends{}
+	p.stickyPartition = stickyPartition{partition: AnyPartition}
+	p.lastRoundRobinPartition = AnyPartition
+	p.wakeAt = sim.Never
+	p.nextScanAt = sim.Never
 }
 
 // Start starts the client, which requests metadata.

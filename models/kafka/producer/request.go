@@ -50,7 +50,8 @@ func (c *connections) addInFlightRequest(now sim.Time, id kafka.BrokerID, d *dra
 	b := &c.brokers[id]
 	r.createdWhileThrottled = now < b.throttledUntil
 	r.deadline = max(now, b.throttledUntil).Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
-	r.prev, r.next = b.newestRequestIndex, noRequest
+	r.prev = b.newestRequestIndex
+	r.next = noRequest
 	if b.newestRequestIndex == noRequest {
 		b.oldestRequestIndex = index
 	} else {
@@ -88,7 +89,8 @@ func (c *connections) removeInFlightRequest(now sim.Time, index int32) BatchID {
 			// Restart the next request's timeout, because franz-go starts a response's read timeout
 			// when the previous response arrives. If the request was created during a quota
 			// throttle, the timeout starts when the throttle ends.
-			next, timeoutStart := &c.requests[r.next], now
+			next := &c.requests[r.next]
+			timeoutStart := now
 			if next.createdWhileThrottled {
 				timeoutStart = max(now, b.throttledUntil)
 			}

@@ -79,7 +79,8 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 		var client string
 		d.ScanArgs(t, "client", &client)
 		if client == "kgo" {
-			o.Client, o.Config = scenario.FranzGo, kgoConfig()
+			o.Client = scenario.FranzGo
+			o.Config = kgoConfig()
 		}
 		for library := scenario.Sarama; library <= scenario.AIOKafka; library++ {
 			if library.Name() == client {
@@ -211,7 +212,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 
 func (s *producerScript) advanceTimeTo(to sim.Time) {
 	for s.wakeAt <= to {
-		s.now, s.wakeAt = s.wakeAt, sim.Never
+		s.now = s.wakeAt
+		s.wakeAt = sim.Never
 		s.printEffects(s.producer.OnWake(s.now, nil))
 	}
 	s.now = to
@@ -219,7 +221,9 @@ func (s *producerScript) advanceTimeTo(to sim.Time) {
 
 func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	n, part, size := 1, int(AnyPartition), 1000
+	n := 1
+	part := int(AnyPartition)
+	size := 1000
 	d.MaybeScanArgs(t, "n", &n)
 	d.MaybeScanArgs(t, "partition", &part)
 	d.MaybeScanArgs(t, "size", &size)
@@ -231,7 +235,8 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	var runs []recordRange
 	for range n {
 		placed, batch, previous, effects := s.producer.SendRecord(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
-		s.recordSizes, s.nextRecordInBatch = append(s.recordSizes, unit.Bytes(size)), append(s.nextRecordInBatch, NoRecord)
+		s.recordSizes = append(s.recordSizes, unit.Bytes(size))
+		s.nextRecordInBatch = append(s.nextRecordInBatch, NoRecord)
 		if previous != NoRecord {
 			s.nextRecordInBatch[previous] = s.nextRecordID
 		}
@@ -317,7 +322,8 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 		}
 		if hinted {
 			q := &s.producer.acc.partitions[s.producer.Batch(s.batchInRequest(id, i)).Partition]
-			results[i].CurrentLeader, results[i].CurrentLeaderEpoch = kafka.BrokerID(kafkatest.ParseInt(t, leader)), q.leaderEpoch
+			results[i].CurrentLeader = kafka.BrokerID(kafkatest.ParseInt(t, leader))
+			results[i].CurrentLeaderEpoch = q.leaderEpoch
 			if results[i].CurrentLeader != q.leader {
 				results[i].CurrentLeaderEpoch++
 			}

@@ -24,7 +24,8 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 	led := p.acc.partitionsLedBy(id)
 	for p.acc.readyPartitions.intersects(led) {
 		if !b.hasLatencyStats {
-			b.hasLatencyStats, b.lastDrainedAt = true, now
+			b.hasLatencyStats = true
+			b.lastDrainedAt = now
 		}
 		b.lastReadyAt = now
 		p.connections.timedBrokers.add(int32(id))

@@ -47,7 +47,9 @@ func (s *sequenceTracker) assignSequence(a *accumulator, q *producerPartition, i
 		s.restartSequences(a, q)
 	}
 	b.flags |= batchHasSequence
-	b.ProducerID, b.ProducerEpoch, b.BaseSequence = s.producerID, s.epoch, q.nextSequence
+	b.ProducerID = s.producerID
+	b.ProducerEpoch = s.epoch
+	b.BaseSequence = q.nextSequence
 	q.nextSequence = replication.IncrementSequence(q.nextSequence, b.RecordCount)
 	a.pushBack(&q.unackedBatches, unackedBatchList, id)
 }
@@ -62,10 +64,14 @@ func (s *sequenceTracker) untrackBatch(a *accumulator, q *producerPartition, id 
 // restartSequences renumbers the partition's unacknowledged batches from sequence 0 in the current
 // epoch (TxnPartitionEntry.startSequencesAtBeginning).
 func (s *sequenceTracker) restartSequences(a *accumulator, q *producerPartition) {
-	q.nextSequence, q.lastAckedSequence, q.producerEpoch = 0, -1, s.epoch
+	q.nextSequence = 0
+	q.lastAckedSequence = -1
+	q.producerEpoch = s.epoch
 	for id := q.unackedBatches.head; id != NoBatch; id = a.batches[id].linksByList[unackedBatchList].next {
 		b := &a.batches[id]
-		b.ProducerID, b.ProducerEpoch, b.BaseSequence = s.producerID, s.epoch, q.nextSequence
+		b.ProducerID = s.producerID
+		b.ProducerEpoch = s.epoch
+		b.BaseSequence = q.nextSequence
 		b.flags |= batchSequenceReset
 		q.nextSequence = replication.IncrementSequence(q.nextSequence, b.RecordCount)
 	}

@@ -16,7 +16,9 @@ func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Re
 		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d", oversized.RecordCount, len(records)))
 	}
 	size := p.acc.splitTargetSize(&oversized, records)
-	piece, older, before := NoBatch, id, p.acc.requeuePredecessor(q, &oversized)
+	piece := NoBatch
+	older := id
+	before := p.acc.requeuePredecessor(q, &oversized)
 	room := unit.Bytes(0)
 	for i, r := range records {
 		if piece == NoBatch || p.acc.estimateSplitBatchSize(p.acc.batches[piece].uncompressedBytes)+r.Size > room {
@@ -28,10 +30,13 @@ func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Re
 			if oversized.flags&batchHasSequence != 0 {
 				b := &p.acc.batches[piece]
 				b.flags |= batchHasSequence
-				b.ProducerID, b.ProducerEpoch, b.BaseSequence = oversized.ProducerID, oversized.ProducerEpoch, replication.IncrementSequence(oversized.BaseSequence, int32(i))
+				b.ProducerID = oversized.ProducerID
+				b.ProducerEpoch = oversized.ProducerEpoch
+				b.BaseSequence = replication.IncrementSequence(oversized.BaseSequence, int32(i))
 				p.acc.insertAfter(&q.unackedBatches, unackedBatchList, older, piece)
 			}
-			older, before = piece, piece
+			older = piece
+			before = piece
 			out = append(out, Effect{Kind: SplitBatchCreated, Batch: piece})
 		}
 		p.acc.appendRecord(piece, r)

@@ -54,7 +54,8 @@ type Client struct {
 func (m *Manager) NewClient(q *scenario.Quota) *Client {
 	at, known := m.indexByEntity[q.Of]
 	if !known {
-		at, m.usageByEntityAndBroker = len(m.usageByEntityAndBroker), append(m.usageByEntityAndBroker, make([]brokerUsage, m.brokerCount))
+		at = len(m.usageByEntityAndBroker)
+		m.usageByEntityAndBroker = append(m.usageByEntityAndBroker, make([]brokerUsage, m.brokerCount))
 		m.indexByEntity[q.Of] = at
 	}
 	return &Client{limits: q, windowConfig: m.windowConfig, usageByBroker: m.usageByEntityAndBroker[at]}
@@ -112,7 +113,8 @@ func (c *Client) recordAndThrottle(now sim.Time, r *sampledRate, amount, bound f
 
 func (c *Client) applyThrottle(now sim.Time, throttle time.Duration) time.Duration {
 	if until := now.Add(throttle); until > c.throttledUntil {
-		c.totalThrottled, c.throttledUntil = c.totalThrottled+until.Sub(max(now, c.throttledUntil)), until
+		c.totalThrottled += until.Sub(max(now, c.throttledUntil))
+		c.throttledUntil = until
 	}
 	return throttle
 }

@@ -16,8 +16,11 @@ func noThreadTime(int64) time.Duration { return 0 }
 
 // An idle client may send ten windows' worth of its quota at once, and is throttled for any excess.
 func TestProduceIsThrottledBeyondBurstAllowance(t *testing.T) {
-	b, q := newTestManager(), &scenario.Quota{Of: "user a", Produce: 1000}
-	one, other, otherUser := b.NewClient(q), b.NewClient(q), b.NewClient(&scenario.Quota{Of: "user b", Produce: 1000})
+	b := newTestManager()
+	q := &scenario.Quota{Of: "user a", Produce: 1000}
+	one := b.NewClient(q)
+	other := b.NewClient(q)
+	otherUser := b.NewClient(&scenario.Quota{Of: "user b", Produce: 1000})
 	for _, step := range []struct {
 		name   string
 		client *Client

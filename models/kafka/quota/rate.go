@@ -40,7 +40,8 @@ func (r *sampledRate) addValue(now sim.Time, w windowConfig, amount float64) {
 		r.samples[r.currentSampleIndex] = windowSample{startedAt: now}
 	}
 	s := &r.samples[r.currentSampleIndex]
-	s.sum, s.lastRecordedAt = s.sum+amount, now
+	s.sum += amount
+	s.lastRecordedAt = now
 }
 
 // sumAndElapsed returns the sum of the values in all unexpired windows, and the time since the
@@ -52,7 +53,8 @@ func (r *sampledRate) sumAndElapsed(now sim.Time, w windowConfig) (sum float64, 
 		if now.Sub(s.lastRecordedAt) >= time.Duration(w.windowCount)*w.windowLength {
 			*s = windowSample{startedAt: now, lastRecordedAt: now}
 		}
-		sum, oldest = sum+s.sum, min(oldest, s.startedAt)
+		sum += s.sum
+		oldest = min(oldest, s.startedAt)
 	}
 	return sum, now.Sub(oldest)
 }

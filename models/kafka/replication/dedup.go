@@ -121,11 +121,13 @@ type producerEntry struct {
 func (s *ProducerStates) GetOrCreate(id int64) *ProducerState {
 	// The instances of a producer have consecutive ids, so the distances from both ends leave few positions to search.
 	count := int64(len(s.producers))
-	low, high := min(count, max(0, count-1-(s.lastID-id))), max(0, min(count, id-s.firstID))
+	low := min(count, max(0, count-1-(s.lastID-id)))
+	high := max(0, min(count, id-s.firstID))
 	at := int(low) + sort.Search(int(high-low), func(i int) bool { return s.producers[int(low)+i].id >= id })
 	if at == len(s.producers) || s.producers[at].id != id {
 		s.producers = slices.Insert(s.producers, at, producerEntry{id: id})
-		s.firstID, s.lastID = s.producers[0].id, s.producers[count].id
+		s.firstID = s.producers[0].id
+		s.lastID = s.producers[count].id
 	}
 	return &s.producers[at].state
 }

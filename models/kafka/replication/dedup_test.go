@@ -39,7 +39,8 @@ func TestDedupScripts(t *testing.T) {
 					return "fenced\n"
 				}
 			case "forget":
-				state, end = ProducerState{}, 0
+				state = ProducerState{}
+				end = 0
 				return "nothing is known\n"
 			}
 			t.Fatalf("unknown command %q", d.Cmd)

@@ -187,7 +187,8 @@ func (s *epochScript) fetch(t *testing.T, d *datadriven.TestData) string {
 	var leaderName, followerName string
 	d.ScanArgs(t, "leader", &leaderName)
 	d.ScanArgs(t, "follower", &followerName)
-	leader, follower := s.logs[leaderName], s.logs[followerName]
+	leader := s.logs[leaderName]
+	follower := s.logs[followerName]
 	var text strings.Builder
 	for range kafkatest.IntArg(t, d, "rounds", 10) {
 		latest := follower.cache.Latest()

@@ -73,7 +73,9 @@ func (f *Follower) Reset(now sim.Time, leaderEnd kafka.Offset, newLeader, inISR 
 		}
 		return
 	}
-	f.LeaderEndAtLastFetch, f.LastFetchTime, f.LastCaughtUpTime = leaderEnd, lastCaughtUp, lastCaughtUp
+	f.LeaderEndAtLastFetch = leaderEnd
+	f.LastFetchTime = lastCaughtUp
+	f.LastCaughtUpTime = lastCaughtUp
 }
 
 // neverCaughtUp is a time so far in the past that it exceeds any lag limit.
@@ -230,7 +232,8 @@ func (l *Leader) OnProposalRejected(p ISRProposal) bool {
 	if !l.IsProposalPending(p) {
 		return false
 	}
-	l.ISR.HasPendingChange, l.ISR.Pending = false, 0
+	l.ISR.HasPendingChange = false
+	l.ISR.Pending = 0
 	return true
 }
 

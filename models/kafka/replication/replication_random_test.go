@@ -49,7 +49,8 @@ func TestHighWatermarkMatchesReference(t *testing.T) {
 			l.Followers[i] = Follower{LogEnd: kafka.Offset(r.IntN(int(end)+2)) - 1, LastCaughtUpTime: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second)}
 		}
 		eligible := draw()
-		got, want := l.ComputeHighWatermark(now, end, eligible, lagTimeMax), referenceHighWatermark(&l, now, end, eligible)
+		got := l.ComputeHighWatermark(now, end, eligible, lagTimeMax)
+		want := referenceHighWatermark(&l, now, end, eligible)
 		if got != want {
 			t.Fatalf("high watermark %d, by definition %d, of %+v, log end %d, eligible %b", got, want, l, end, eligible)
 		}
@@ -76,7 +77,8 @@ func divergenceOffset(a, b *testLog) kafka.Offset {
 // before it receives any record, and ends up with the leader's log.
 func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 0))
-	truncations, maxRounds := 0, 0
+	truncations := 0
+	maxRounds := 0
 	for range 3000 {
 		logs := make([]*testLog, 2+r.IntN(3))
 		for i := range logs {
@@ -100,7 +102,8 @@ func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 			if f == leader {
 				continue
 			}
-			before, want := f.end(), divergenceOffset(f, leader)
+			before := f.end()
+			want := divergenceOffset(f, leader)
 			rounds := 0
 			for {
 				verdict, _, _ := f.fetchOnce(leader, 0)
@@ -139,9 +142,11 @@ func TestFollowerConvergesAfterRetentionDeletesRecords(t *testing.T) {
 		a, b := &testLog{}, &testLog{}
 		epoch := kafka.LeaderEpoch(0)
 		for range 1 + r.IntN(8) {
-			leader, follower := a, b
+			leader := a
+			follower := b
 			if r.IntN(2) == 0 {
-				leader, follower = b, a
+				leader = b
+				follower = a
 			}
 			leader.becomeLeader(epoch)
 			epoch++
@@ -196,7 +201,8 @@ type testCluster struct {
 // watermark is in every later leader's log (TLA+: LeaderCompleteness), for any order of fetches,
 // ISR changes, appends and elections.
 func TestCommittedRecordsSurviveCleanElections(t *testing.T) {
-	total, elections := 0, 0
+	total := 0
+	elections := 0
 	for seed := range uint64(300) {
 		c := &testCluster{random: rand.New(rand.NewPCG(4, seed)), isr: kafka.AllReplicas(3)}
 		for i := range c.logs {
@@ -267,7 +273,9 @@ func (c *testCluster) electLeader(i kafka.ReplicaIndex) {
 	c.partitionEpoch++
 	reelected := c.hasHadLeader && c.leader.OwnReplicaIndex == i
 	c.highWatermarks[c.leader.OwnReplicaIndex] = c.leader.HW
-	c.leader.HW, c.leader.MinISR, c.hasHadLeader = c.highWatermarks[i], 2, true
+	c.leader.HW = c.highWatermarks[i]
+	c.leader.MinISR = 2
+	c.hasHadLeader = true
 	c.logs[i].becomeLeader(c.leaderEpoch)
 	c.leader.StartEpoch(c.now, i, kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.leaderEpoch, PartitionEpoch: c.partitionEpoch}, c.logs[i].end(), !reelected)
 	c.updateHighWatermark()

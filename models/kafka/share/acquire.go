@@ -36,7 +36,8 @@ func (p *Partition) NextOffset() (offset kafka.Offset, ok bool) {
 // (acquire). Both MaxRecords and the window are rounded up to whole batches, but with
 // share.acquire.mode=record_limit the surplus stays available.
 func (p *Partition) Acquire(f Fetch, log Log, buffer []kafka.Offset) []kafka.Offset {
-	out, room := buffer[:0], p.config.MaxRecordLocks-len(p.window)
+	out := buffer[:0]
+	room := p.config.MaxRecordLocks - len(p.window)
 	if room > 0 { // A full window still delivers its available records (lastOffsetAndMaxRecordsToAcquire).
 		f.MaxRecords = min(f.MaxRecords, room)
 	}
@@ -57,7 +58,8 @@ func (p *Partition) Acquire(f Fetch, log Log, buffer []kafka.Offset) []kafka.Off
 	if room <= 0 || len(out) >= f.MaxRecords || p.endOffset() >= f.ReadableEnd {
 		return out
 	}
-	from, end := len(p.window), f.ReadableEnd
+	from := len(p.window)
+	end := f.ReadableEnd
 	if wanted := p.endOffset() + kafka.Offset(f.MaxRecords-len(out)); wanted < end {
 		end = min(end, log.BatchEnd(wanted-1))
 	}
@@ -85,7 +87,9 @@ func throttleThreshold(c *scenario.ShareConfig) int { return max(2, (c.DeliveryL
 // throttle threshold halves their number, and a record's last delivery includes no other record, so
 // that a poison record is archived alone (acquireSubsetBatchRecords).
 func (p *Partition) acquireFromBatch(f Fetch, from, to int, out []kafka.Offset) []kafka.Offset {
-	before, limit, threshold := len(out), to-from, throttleThreshold(p.config)
+	before := len(out)
+	limit := to - from
+	threshold := throttleThreshold(p.config)
 	if p.config.RecordLimit {
 		limit = f.MaxRecords - before
 	}
@@ -104,7 +108,9 @@ func (p *Partition) acquireFromBatch(f Fetch, from, to int, out []kafka.Offset) 
 				break
 			}
 		}
-		r.state, r.holder, r.lockExpiresAt = acquired, f.Member, expiresAt
+		r.state = acquired
+		r.holder = f.Member
+		r.lockExpiresAt = expiresAt
 		r.deliveries++
 		p.availableCount--
 		out = append(out, p.start+kafka.Offset(i))

@@ -211,7 +211,9 @@ func (p *Partition) advanceStart() {
 	for n < len(p.window) && p.window[n].state == finished {
 		n++
 	}
-	p.start, p.finishedCount, p.settledCount = p.start+kafka.Offset(n), p.finishedCount-n, p.settledCount-n
+	p.start += kafka.Offset(n)
+	p.finishedCount -= n
+	p.settledCount -= n
 	p.window = p.window[n:]
 	if len(p.window) == 0 {
 		p.window = p.memory[:0]

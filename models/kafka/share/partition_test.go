@@ -52,7 +52,8 @@ func TestAcquireModeDecidesWhetherBatchesAreSplit(t *testing.T) {
 }
 
 func TestOneUnfinishedBatchBlocksTheWindowUntilItsLockExpires(t *testing.T) {
-	p, expiry := newDefaultPartition(), sim.Time(30*time.Second)
+	p := newDefaultPartition()
+	expiry := sim.Time(30 * time.Second)
 	held := acquire(p, 1, 1)
 	for range 10 {
 		acknowledge(p, 2, acquire(p, 2, 500), false, true)
@@ -89,8 +90,10 @@ func TestRedeliveryIsolatesAndArchivesAPoisonRecord(t *testing.T) {
 // beyond the limit, and is finished in the end.
 func TestRandomOperationsKeepTheDeliveryRules(t *testing.T) {
 	for seed := range uint64(20) {
-		p, random := newDefaultPartition(), rng.New(seed, "test", "operations")
-		p.config.RecordLimit, p.config.MaxRecordLocks = seed%2 == 0, 200
+		p := newDefaultPartition()
+		random := rng.New(seed, "test", "operations")
+		p.config.RecordLimit = seed%2 == 0
+		p.config.MaxRecordLocks = 200
 		var held [4][]kafka.Offset
 		var deliveries [10_000]int
 		var isTaken [10_000]bool

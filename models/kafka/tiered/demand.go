@@ -36,13 +36,15 @@ func SteadyUploads(spec *scenario.Spec, cluster int) (d UploadDemand) {
 		if t.Cluster != cluster || !t.Config.IsTiered() || rate == 0 {
 			continue
 		}
-		led, segment := rate*float64(t.Partitions)/float64(len(c.Brokers)), t.ClosedSegmentBytes(rate)
+		led := rate * float64(t.Partitions) / float64(len(c.Brokers))
+		segment := t.ClosedSegmentBytes(rate)
 		limit := PartitionUploadRate(c, segment)
 		d.BytesPerSecond += led
 		d.Quota += led / UploadQuota(c, segment)
 		d.Threads += led / limit / float64(c.Config.Tiered.CopierThreads)
 		if rate/limit > d.Connection {
-			d.Connection, d.BusiestTopic = rate/limit, t.Name
+			d.Connection = rate / limit
+			d.BusiestTopic = t.Name
 		}
 	}
 	return d

@@ -30,22 +30,29 @@ func (l ReadLoad) UsefulFraction(cluster *scenario.Cluster) float64 {
 	const warmupRounds, rounds = 10, 40 // in units of the timeout
 	c := *cluster
 	c.Config.Tiered.FetchBytesPerSecond = scenario.Unbounded // BrokerReadRate applies the quota.
-	round, random := max(FailedReadTime(&c), min(c.Config.Tiered.FetchMaxWait, 2*time.Second)), rng.New(0, "remote reads", "phases")
-	nextFetch, positions := make([]sim.Time, l.Fetches), make([]int, l.Reads)
+	round := max(FailedReadTime(&c), min(c.Config.Tiered.FetchMaxWait, 2*time.Second))
+	random := rng.New(0, "remote reads", "phases")
+	nextFetch := make([]sim.Time, l.Fetches)
+	positions := make([]int, l.Reads)
 	for i := range nextFetch {
 		nextFetch[i] = sim.Time(random.UniformDuration(0, round))
 	}
-	readers, delivered := Readers{hasIndexes: map[SegmentID]bool{}}, 0.0
+	readers := Readers{hasIndexes: map[SegmentID]bool{}}
+	delivered := 0.0
 	for p := range positions {
-		positions[p], readers.hasIndexes[SegmentID{Partition: kafka.PartitionID(p)}] = random.IntN(l.ReadsPerSegment), true
+		positions[p] = random.IntN(l.ReadsPerSegment)
+		readers.hasIndexes[SegmentID{Partition: kafka.PartitionID(p)}] = true
 	}
 	for now := slices.Min(nextFetch); now < sim.Time((warmupRounds+rounds)*round); now = slices.Min(nextFetch) {
-		i, ready, pause := slices.Index(nextFetch, now), now.Add(FailedReadTime(&c)), time.Duration(0)
+		i := slices.Index(nextFetch, now)
+		ready := now.Add(FailedReadTime(&c))
+		pause := time.Duration(0)
 		for p := i; p < l.Reads; p += l.Fetches {
 			at, outcome := readers.Read(now, &c, SegmentID{kafka.PartitionID(p), kafka.Offset(positions[p] / l.ReadsPerSegment)}, l.ReadBytes)
 			ready = max(ready, at)
 			if outcome == ReadSucceeded {
-				positions[p], pause = positions[p]+1, pause+l.PausePerRead
+				positions[p]++
+				pause += l.PausePerRead
 				if now >= sim.Time(warmupRounds*round) {
 					delivered += float64(l.ReadBytes)
 				}

@@ -51,7 +51,8 @@ func ReadsPerFetch(c *scenario.Cluster, partitions, readBytes, maxResponseBytes 
 // starts a segment.
 func EstimateFetch(c *scenario.Cluster, partitions, readBytes, segmentBytes, maxResponseBytes float64) (bytes, seconds float64) {
 	reads := min(ReadsPerFetch(c, partitions, readBytes, maxResponseBytes), MaxTimelyReads(c, readBytes))
-	rounds, startsSegment := max(1, math.Ceil(reads/float64(c.Config.Tiered.ReaderThreads))), 1-math.Pow(1-readBytes/segmentBytes, reads)
+	rounds := max(1, math.Ceil(reads/float64(c.Config.Tiered.ReaderThreads)))
+	startsSegment := 1 - math.Pow(1-readBytes/segmentBytes, reads)
 	return reads * readBytes, float64(rounds*c.ObjectStore.RequestSeconds(readBytes)) + float64(startsSegment*indexRequests*c.ObjectStore.Latency.Seconds())
 }
 

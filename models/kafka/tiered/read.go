@@ -62,7 +62,8 @@ func (r *Readers) Read(now sim.Time, c *scenario.Cluster, segment SegmentID, byt
 	if len(r.busyUntil) < config.ReaderThreads {
 		r.busyUntil = append(r.busyUntil, now)
 	}
-	start, deadline := slices.Min(r.busyUntil), now.Add(config.FetchMaxWait)
+	start := slices.Min(r.busyUntil)
+	deadline := now.Add(config.FetchMaxWait)
 	if start > now {
 		if len(r.queuedUntil) >= config.MaxPendingReads {
 			return now, ReadRejected
@@ -77,7 +78,8 @@ func (r *Readers) Read(now sim.Time, c *scenario.Cluster, segment SegmentID, byt
 		r.hasIndexes = make(map[SegmentID]bool)
 	}
 	if !r.hasIndexes[segment] {
-		r.hasIndexes[segment], end = true, end.Add(indexRequests*c.ObjectStore.Latency)
+		r.hasIndexes[segment] = true
+		end = end.Add(indexRequests * c.ObjectStore.Latency)
 	}
 	r.busyUntil[slices.Index(r.busyUntil, start)] = end
 	r.traffic.RecordBytes(now, bytes)

@@ -50,9 +50,12 @@ func growthPerSample(backlog []float64) float64 {
 
 // shortfallOf returns the share of the generated records by which a rate falls behind.
 func shortfallOf(spec *scenario.Spec, set *result.Set, name string) float64 {
-	backlog, sum, total := samplesOf(spec, set, name), 0.0, 0.0
+	backlog := samplesOf(spec, set, name)
+	sum := 0.0
+	total := 0.0
 	for i, generated := range samplesOf(spec, set, metricname.RecordsGenerated) {
-		sum, total = sum+generated-backlog[i], total+generated
+		sum = sum + generated - backlog[i]
+		total += generated
 		backlog[i] = sum
 	}
 	return growthPerSample(backlog) * float64(len(backlog)) / total
@@ -63,13 +66,15 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 	worst := 0.0
 	check := func(shortfall float64, at stage, group int, name string) {
 		if shortfall > worst+toleratedShortfall { // Later stages inherit the shortfall of earlier ones.
-			worst, o = shortfall, outcome{limit: Limit{name, "Its backlog grows at a higher load."}, carried: load * max(0, 1-shortfall), stage: at, group: group}
+			worst = shortfall
+			o = outcome{limit: Limit{name, "Its backlog grows at a higher load."}, carried: load * max(0, 1-shortfall), stage: at, group: group}
 		}
 	}
 	check(shortfallOf(spec, set, metricname.RecordsAcked), writing, 0, "the write path")
 	for i := range spec.Producers { // A small producer hardly affects the total.
 		p := &spec.Producers[i]
-		label, inFlight := metricname.OfProducer(p.Name), float64(shortestTrial/10+p.Config.Linger+p.CommitEvery)/float64(spec.Duration)
+		label := metricname.OfProducer(p.Name)
+		inFlight := float64(shortestTrial/10+p.Config.Linger+p.CommitEvery) / float64(spec.Duration)
 		const noise = 10 // records
 		check(1-(set.MeanOrZero(metricname.RecordsAcked+label)+noise)/set.MeanOrZero(metricname.RecordsGenerated+label)-inFlight, writing, 0, "the write path of producer "+p.Name)
 	}
@@ -104,7 +109,8 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 func diskWrites(spec *scenario.Spec, set *result.Set) (busiest, total float64) {
 	for _, b := range spec.Clusters[0].Brokers {
 		rate := set.MeanOrZero(metricname.DiskWrite + metricname.OfBroker(b.ID))
-		busiest, total = max(busiest, rate), total+rate
+		busiest = max(busiest, rate)
+		total += rate
 		if b.Hardware.DiskShared {
 			busiest = total
 		}

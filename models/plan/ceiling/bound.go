@@ -22,7 +22,8 @@ func (s *Search) loadOf(topic int) (l topicLoad) {
 	byPartition := make([]float64, s.Spec.Topics[topic].Partitions)
 	for _, in := range s.Spec.TopicInflows(topic) {
 		rate := float64(PeakRate(s.Spec, in.Producer) * in.RecordFraction)
-		l.records, l.bytes = l.records+rate, l.bytes+float64(rate*in.MeanRecordBytes)
+		l.records += rate
+		l.bytes += float64(rate * in.MeanRecordBytes)
 		for i := range byPartition {
 			share := 1 / float64(len(byPartition))
 			if in.Producer.Keys.Count > 0 {
@@ -41,7 +42,8 @@ func (s *Search) upperBound(limits []plan.Limit) *plan.Limit {
 	var lowest *plan.Limit
 	for _, l := range limits {
 		if l.IsNetwork() { // Its queues are estimated, but its bandwidth is not.
-			l.Traffic, l.IsEstimate = 1/l.Used, false
+			l.Traffic = 1 / l.Used
+			l.IsEstimate = false
 		}
 		if !l.IsEstimate && (!l.IsDiskSpace() || s.Spec.Clusters[0].FullLogs) && (lowest == nil || l.Traffic < lowest.Traffic) {
 			lowest = &l
@@ -59,7 +61,8 @@ func (s *Search) busiestPartition() (topic int, share float64) {
 	for t := range s.Spec.Topics {
 		l := s.loadOf(t)
 		if x := l.busiestPartitionRecords / l.records * l.bytes / float64(s.Demand.PeakIngress); x > share {
-			topic, share = t, x
+			topic = t
+			share = x
 		}
 	}
 	return topic, share

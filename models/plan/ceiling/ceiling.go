@@ -103,12 +103,16 @@ func (s *Search) Run() (r Result, err error) {
 	err = b.narrow(first, s.tryThroughput)
 	r.TestsScenario = s.needsWholeScenario()
 	if try := s.remainingTest(b.passed); try != nil {
-		first, b.passed = b.passed, 0
+		first = b.passed
+		b.passed = 0
 		if err == nil {
 			err = b.narrow(first, try)
 		}
 	}
-	r.Factor, r.FailedFactor, r.Limit, r.Objectives = b.passed, b.failed, b.failure.limit, b.objectives
+	r.Factor = b.passed
+	r.FailedFactor = b.failed
+	r.Limit = b.failure.limit
+	r.Objectives = b.objectives
 	r.IsFound, r.UsesFlowModel = err == nil, b.passed > 0 && s.modelFor(b.passed) != modelname.Batch
 	if err == nil && b.failure.stage != noStage && b.passed > 0 {
 		r.Limit = boundLimit
@@ -137,19 +141,24 @@ func (s *Search) remainingTest(load float64) func(float64) (outcome, error) {
 // assumes that a load fails if a lower one does.
 func (b *bracket) narrow(load float64, try func(float64) (outcome, error)) error {
 	const maxEstimates = 3 // Estimates can creep, so bisection takes over after these.
-	negligible, isEstimate, failures := min(1, load/100), false, 0
+	negligible := min(1, load/100)
+	isEstimate := false
+	failures := 0
 	for {
 		o, err := try(load)
 		if err != nil {
 			return err
 		}
 		if o.hasPassed() {
-			b.passed, b.objectives = load, o.objectives
+			b.passed = load
+			b.objectives = o.objectives
 		} else {
-			b.failed, b.failure = load, o
+			b.failed = load
+			b.failure = o
 			failures++
 		}
-		wasEstimate, estimate := isEstimate, probeMargin*o.carried
+		wasEstimate := isEstimate
+		estimate := probeMargin * o.carried
 		isEstimate = failures <= maxEstimates && estimate > b.passed*(1+Precision/2)
 		switch {
 		case b.failed <= b.passed*(1+Precision):

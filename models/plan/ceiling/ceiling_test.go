@@ -80,7 +80,8 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 func TestSearchConvergesDespiteWrongEstimates(t *testing.T) {
 	for _, want := range []float64{0, 1.5, 37, 99} {
 		for _, bias := range []float64{0, 0.3, 1, 0.98 * 100 / 37} {
-			b, trials := bracket{failed: 100}, 0
+			b := bracket{failed: 100}
+			trials := 0
 			_ = b.narrow(97, func(load float64) (o outcome, err error) {
 				trials++
 				if load > want {

@@ -48,12 +48,16 @@ func generateCluster(seed int) string {
 	stored := 0.0
 	for i := range topicCount {
 		partitions, hours, size, rate := pick(3, 6, 12, 20, 30), pick(1, 2, 6, 24), pick(1000, 4000, 20000), 10e6/float64(topicCount)
-		config, keys, quota := fmt.Sprintf("retention.ms: %d, segment.bytes: 100000000", hours*3600_000), "", ""
+		config := fmt.Sprintf("retention.ms: %d, segment.bytes: 100000000", hours*3600_000)
+		keys := ""
+		quota := ""
 		switch r.IntN(8) {
 		case 0:
 			config = fmt.Sprintf("remote.storage.enable: true, retention.ms: 604800000, local.%s", config)
 		case 1:
-			config, keys, hours = "cleanup.policy: compact, segment.bytes: 100000000", ", keys: {count: 100000}", 0
+			config = "cleanup.policy: compact, segment.bytes: 100000000"
+			keys = ", keys: {count: 100000}"
+			hours = 0
 		case 2, 3:
 			keys = fmt.Sprintf(", keys: {count: 1000, skew: %.2f}", multiple(0.3, 1.2))
 		}

@@ -28,7 +28,8 @@ func mergeRecords(spec *scenario.Spec) *scenario.Spec {
 		return spec
 	}
 	merged := *spec
-	merged.Objectives, merged.Groups = nil, slices.Clone(spec.Groups)
+	merged.Objectives = nil
+	merged.Groups = slices.Clone(spec.Groups)
 	for i := range merged.Groups {
 		merged.Groups[i].Processing = scenario.Processing{Threads: 1}
 	}
@@ -65,5 +66,6 @@ func mergeRecordsOf(p *scenario.Producer, factor float64) {
 	}
 	merged := unit.Bytes(float64(size) * perBatch / math.Ceil(perBatch/factor))
 	p.Rate.Peak *= unit.Rate(size) / unit.Rate(merged)
-	p.RecordSize, p.Arrivals = scenario.RecordSize{Mean: merged, P99: merged, Fixed: true}, scenario.EvenlySpacedArrivals
+	p.RecordSize = scenario.RecordSize{Mean: merged, P99: merged, Fixed: true}
+	p.Arrivals = scenario.EvenlySpacedArrivals
 }

@@ -82,9 +82,11 @@ func (s *Search) experimentsFor(failure *outcome) []experiment {
 	if share*float64(len(s.Spec.Clusters[0].Brokers)*s.Spec.Clusters[0].Config.ReplicaFetchers) > 1-Precision {
 		all = append(all, experiment{s.describePartition(topic), "the records spread over more partitions, fetchers and clients", func(spec *scenario.Spec) {
 			t := &spec.Topics[topic]
-			t.Partitions, t.Assignment = t.Partitions*parallelismFactor, nil
+			t.Partitions = t.Partitions * parallelismFactor
+			t.Assignment = nil
 			for i := range spec.Producers {
-				spec.Producers[i].Keys, spec.Producers[i].Sessions = scenario.KeyDistribution{}, nil
+				spec.Producers[i].Keys = scenario.KeyDistribution{}
+				spec.Producers[i].Sessions = nil
 			}
 			addFetchers(spec)
 			addClients(spec)
@@ -94,13 +96,16 @@ func (s *Search) experimentsFor(failure *outcome) []experiment {
 		experiment{"the socket buffers of each connection", "the socket buffers of brokers and clients set to -1", autotuneBuffers},
 		experiment{"the brokers' threads", "a higher num.network.threads and num.io.threads", func(spec *scenario.Spec) {
 			c := &spec.Clusters[0].Config
-			c.NetworkThreads, c.IOThreads = c.NetworkThreads*parallelismFactor, c.IOThreads*parallelismFactor
+			c.NetworkThreads = c.NetworkThreads * parallelismFactor
+			c.IOThreads = c.IOThreads * parallelismFactor
 		}})
 }
 
 func autotuneBuffers(spec *scenario.Spec) {
 	c := &spec.Clusters[0].Config
-	c.SendBuffer, c.ReceiveBuffer, c.ReplicaReceiveBuffer = -1, -1, -1
+	c.SendBuffer = -1
+	c.ReceiveBuffer = -1
+	c.ReplicaReceiveBuffer = -1
 	for i := range spec.Producers {
 		spec.Producers[i].Config.SendBuffer = -1
 	}

@@ -31,7 +31,10 @@ const (
 // cloneSpec returns a copy of the scenario whose clusters, topics and clients may be changed.
 func (s *Search) cloneSpec() *scenario.Spec {
 	spec := *s.Spec
-	spec.Clusters, spec.Topics, spec.Producers, spec.Groups = slices.Clone(spec.Clusters), slices.Clone(spec.Topics), slices.Clone(spec.Producers), slices.Clone(spec.Groups)
+	spec.Clusters = slices.Clone(spec.Clusters)
+	spec.Topics = slices.Clone(spec.Topics)
+	spec.Producers = slices.Clone(spec.Producers)
+	spec.Groups = slices.Clone(spec.Groups)
 	spec.Objectives = slices.DeleteFunc(slices.Clone(spec.Objectives), IsUntested)
 	spec.Alerts = nil
 	return &spec
@@ -59,7 +62,9 @@ func (s *Search) dependsOnDuration(o scenario.Objective) bool {
 // largest size, and brokers have no burst credits.
 func (s *Search) steadySpec(load float64) *scenario.Spec {
 	spec := s.cloneSpec()
-	spec.Faults, spec.Replications, spec.Drain = nil, 1, 0
+	spec.Faults = nil
+	spec.Replications = 1
+	spec.Drain = 0
 	spec.Objectives = slices.DeleteFunc(spec.Objectives, s.dependsOnDuration)
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
@@ -67,12 +72,19 @@ func (s *Search) steadySpec(load float64) *scenario.Spec {
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		g.Members, g.Autoscaler, g.Nodes = g.MaxMembers(), nil, nil
+		g.Members = g.MaxMembers()
+		g.Autoscaler = nil
+		g.Nodes = nil
 	}
 	c := &spec.Clusters[0]
 	h := *c.Brokers[0].Hardware
-	h.NetworkBurst, h.NetworkCredit, h.DiskBurst, h.DiskCredit, h.Disk = h.NetworkBase, 0, h.DiskWrite, 0, 0
-	c.Brokers, c.FullLogs = slices.Clone(c.Brokers), false
+	h.NetworkBurst = h.NetworkBase
+	h.NetworkCredit = 0
+	h.DiskBurst = h.DiskWrite
+	h.DiskCredit = 0
+	h.Disk = 0
+	c.Brokers = slices.Clone(c.Brokers)
+	c.FullLogs = false
 	spec.Unsupported = cmp.Or(s.WithEmptyLogs, s.Spec).Unsupported
 	c.Config.ReplicaLagTimeMax = max(c.Config.ReplicaLagTimeMax, flowTrial) // Dropping a slow follower from the ISR would hide its backlog.
 	for i := range c.Brokers {
@@ -127,7 +139,8 @@ func (s *Search) trySteadyObjectives(load float64) (outcome, error) {
 
 func (s *Search) trySteadyLoad(spec *scenario.Spec, load float64, model string) (outcome, error) {
 	if model == modelname.Flow {
-		spec.Duration, spec.Warmup = flowTrial, flowTrial/3
+		spec.Duration = flowTrial
+		spec.Warmup = flowTrial / 3
 	}
 	set, err := s.Simulate(spec, model)
 	if err != nil {
@@ -164,7 +177,8 @@ func (s *Search) tryWholeScenario(load float64) (outcome, error) {
 // few runs for a confidence interval.
 func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load float64) outcome {
 	for i := range spec.Objectives {
-		o, r := &spec.Objectives[i], &set.Objectives[i]
+		o := &spec.Objectives[i]
+		r := &set.Objectives[i]
 		isTooHigh := r.Observed > o.Value && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
 		isTooLow := r.Observed < o.Value && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 		if r.Verdict == result.NoData && set.HasUnsimulatedOverload() {

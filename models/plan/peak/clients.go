@@ -90,7 +90,8 @@ func (s *step) growGroup(group *scenario.Group, size plan.GroupSize, g goal) {
 // raiseSettings returns the next step for the limits that depend on the brokers, but that a setting raises.
 func raiseSettings(c *Cluster, g goal) []scenario.Override {
 	cluster := &c.Spec.Clusters[0]
-	prefix, config := cluster.OverridePath()+".config.", &cluster.Config
+	prefix := cluster.OverridePath() + ".config."
+	config := &cluster.Config
 	overrides := buildStep(c, g, func(s *step, l *plan.Limit, factor float64) {
 		switch {
 		case l.Kind == plan.PartitionQuota, l.Kind == plan.PartitionUploads:
@@ -143,7 +144,8 @@ func (c *Cluster) isRaisedByBrokers(l *plan.Limit) bool {
 // raiseClientSetting raises the quota of a client, or gives it more connections.
 func (s *step) raiseClientSetting(l *plan.Limit, factor float64) {
 	if i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == l.Producer }); i >= 0 {
-		p, path := &s.spec.Producers[i], "producers."+l.Producer
+		p := &s.spec.Producers[i]
+		path := "producers." + l.Producer
 		if l.Kind == plan.ClientConnections {
 			s.multiply(path+".instances", float64(p.Instances), factor)
 			return
@@ -152,7 +154,8 @@ func (s *step) raiseClientSetting(l *plan.Limit, factor float64) {
 		s.multiply(path+".config.request_percentage", p.Config.Quota.Request, factor)
 	}
 	if i := s.groupIndex(l.Group); i >= 0 {
-		g, path := &s.spec.Groups[i], "consumers."+l.Group
+		g := &s.spec.Groups[i]
+		path := "consumers." + l.Group
 		if l.Kind == plan.ClientConnections {
 			partitions := 0
 			for _, t := range g.Topics {
@@ -175,7 +178,8 @@ func (s *step) groupIndex(name string) int {
 }
 
 func (s *step) setConsumers(g *scenario.Group, consumers int) {
-	pods, path := g.PodCountForConsumers(consumers), "consumers."+g.Name
+	pods := g.PodCountForConsumers(consumers)
+	path := "consumers." + g.Name
 	if g.Autoscaler != nil {
 		s.raise(path+".autoscaler.max", float64(g.Autoscaler.Max), float64(pods))
 		return

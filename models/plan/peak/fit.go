@@ -70,7 +70,8 @@ func (s *Search) repeat(start Cluster, overrides []scenario.Override, next func(
 // fitInstanceTypes fits today's instance type, and then larger ones of its family as long as they need fewer brokers.
 // If a catalogue has nothing like today's hardware and more of it does not help, the result is a new cluster.
 func (s *Search) fitInstanceTypes(base *Cluster, g goal) []*Cluster {
-	all, h := []*Cluster{s.fit(*base, nil, g)}, base.Hardware()
+	all := []*Cluster{s.fit(*base, nil, g)}
+	h := base.Hardware()
 	if base.machine() == nil && all[0] == nil {
 		return []*Cluster{s.fitNewCluster(base, s.Catalogue, g)}
 	}
@@ -94,7 +95,8 @@ func (s *Search) fitInstanceTypes(base *Cluster, g goal) []*Cluster {
 
 // cheapestNewCluster returns the cheapest cluster of another provider, or nil.
 func (s *Search) cheapestNewCluster(c *plan.Catalogue) *Cluster {
-	g, base := s.goalWith(minMargin), s.today
+	g := s.goalWith(minMargin)
+	base := s.today
 	if !base.reaches(g.traffic) {
 		base = cmp.Or(s.fitClients(g), base)
 	}
@@ -128,7 +130,8 @@ func (s *Search) fitNewCluster(base *Cluster, c *plan.Catalogue, g goal) *Cluste
 	plans, _ := plan.ChoosePlans(c, &d)
 	fitted := make([]*Cluster, min(len(plans), maxShortlist))
 	parallel.For(len(fitted), func(i int) {
-		start, p := *base, &plans[i]
+		start := *base
+		p := &plans[i]
 		start.Catalogue, start.demand, start.plan, start.PlatformNotes = c, &today, p, p.PlatformNotes(base.Spec, nil, &d)
 		fitted[i] = s.fit(start, p.Overrides(base.Spec, &d), g)
 		if fitted[i] != nil {
@@ -149,7 +152,9 @@ func (s *Search) fitNewCluster(base *Cluster, c *plan.Catalogue, g goal) *Cluste
 // raiseBrokerLimits returns the next step towards brokers that reach the goal: faster volumes, then balanced
 // partitions, then more brokers. Volumes grow last, because their size depends on the number of brokers.
 func (s *Search) raiseBrokerLimits(c *Cluster, g goal) []scenario.Override {
-	h, growth, diskSize := c.Hardware(), 1.0, unit.Bytes(0)
+	h := c.Hardware()
+	growth := 1.0
+	diskSize := unit.Bytes(0)
 	capacity := plan.CapacityOf(h)
 	for i := range c.Limits {
 		l := &c.Limits[i]

@@ -157,7 +157,8 @@ func (s *Search) Run() (*Answer, error) {
 
 // findChanges sets the changes of the answer. If all of them fail their simulations, it repairs the cheapest.
 func (s *Search) findChanges(a *Answer) {
-	failed, margin := a.Today, minMargin
+	failed := a.Today
+	margin := minMargin
 	if !failed.hasFailed() {
 		candidates := s.calculateChanges(margin)
 		s.simulateAll(a, candidates)
@@ -243,7 +244,8 @@ func (s *Search) needsMoreDiskSpace() bool {
 
 // evaluate returns a copy of c with further overrides, and its limits. An override replaces one with the same path.
 func (s *Search) evaluate(c Cluster, more []scenario.Override) (*Cluster, error) {
-	c.Trial, c.Overrides = nil, slices.Clone(c.Overrides)
+	c.Trial = nil
+	c.Overrides = slices.Clone(c.Overrides)
 	for _, o := range more {
 		c.Overrides = append(slices.DeleteFunc(c.Overrides, func(old scenario.Override) bool { return old.Path == o.Path }), o)
 	}

@@ -26,7 +26,8 @@ type Price struct {
 // priceOf prices cluster c, which returns to the brokers of cluster after when a temporary peak has ended.
 func (s *Search) priceOf(c, after *Cluster) Price {
 	total := func(brokers *Cluster, traffic float64) float64 {
-		d, disk := c.demand.Scaled(traffic), brokers.Hardware().Disk
+		d := c.demand.Scaled(traffic)
+		disk := brokers.Hardware().Disk
 		if !c.Catalogue.Quotas(c.Hardware()).CanShrinkVolumes {
 			disk = max(disk, c.Hardware().Disk)
 		}

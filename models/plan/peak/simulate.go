@@ -167,7 +167,8 @@ func (s *Search) simulateOutagesAndProviders(a *Answer) {
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.
 func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Override {
 	at := max(parse.BusiestTime(spec).Round(time.Minute), spec.Warmup+5*time.Minute)
-	end, period := at+o.Duration+recoveryTime, failure.Period{At: failure.WholeSeconds(at), Duration: failure.Minutes(o.Duration)}
+	end := at + o.Duration + recoveryTime
+	period := failure.Period{At: failure.WholeSeconds(at), Duration: failure.Minutes(o.Duration)}
 	rates := spec.PartitionWriteRatesByTopic(0)
 	fault := failure.New(scenario.BrokerStop, failure.Leader(spec.Topics[slices.Index(rates, slices.Max(rates))].Name), period)
 	if o.State == plan.ZoneLost {

@@ -66,7 +66,8 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 
 // markUnfixableByMoreBrokers returns the verification marked as a failure that more brokers do not fix.
 func (pv PlanVerification) markUnfixableByMoreBrokers(reason string) PlanVerification {
-	pv.FailureReason, pv.ScalingDoesNotHelp = pv.FailureReason+"; "+reason, true
+	pv.FailureReason = pv.FailureReason + "; " + reason
+	pv.ScalingDoesNotHelp = true
 	return pv
 }
 
@@ -76,7 +77,8 @@ func (pv PlanVerification) markUnfixableByMoreBrokers(reason string) PlanVerific
 func BestPassingPlanIndex(all []PlanVerification) int {
 	best := 0
 	for i := range all {
-		x, b := &all[i], &all[best]
+		x := &all[i]
+		b := &all[best]
 		if x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
 			best = i
 		}
@@ -97,7 +99,8 @@ func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
 // isCloserToObjective reports whether the larger of two failing clusters has reduced the gap to the
 // failed objective by at least 5 %.
 func isCloserToObjective(smaller, larger *result.Set) bool {
-	was, is := firstFailedObjective(smaller), firstFailedObjective(larger)
+	was := firstFailedObjective(smaller)
+	is := firstFailedObjective(larger)
 	if was == nil || is == nil || was.Expression != is.Expression {
 		return true
 	}
@@ -141,7 +144,8 @@ func (pv *PlanVerification) PlannedEgressUtilization(d *plan.Demand) float64 {
 // during the simulated outage, using the mean over all runs.
 func (pv *PlanVerification) SimulatedEgressUtilization(d *plan.Demand) float64 {
 	from, to := d.OutageWindow()
-	grid, most := pv.Results.Grid, math.NaN()
+	grid := pv.Results.Grid
+	most := math.NaN()
 	for b := 1; b <= pv.Plan.Brokers; b++ {
 		series, found := pv.Results.SeriesByName(metricname.NetworkOut + metricname.OfBroker(b))
 		if !found {

@@ -82,7 +82,9 @@ func (r *PartialResultRecorder) Add(next result.Replication) error {
 		return fmt.Errorf("run %d reported different metrics than the first run", next.Index+1)
 	}
 	if next.Index > 0 {
-		next.Operator, next.Reassignment = nil, nil // A result keeps these only for the first run.
+		// A result keeps these only for the first run.
+		next.Operator = nil
+		next.Reassignment = nil
 	}
 	setMetricNames(&next, make([]string, len(names)))
 	r.runCount++
@@ -128,7 +130,8 @@ func metricNames(r *result.Replication) []string {
 // setMetricNames replaces the names of a run's observations and series, in the order of
 // metricNames. It copies both slices first, so the caller's original slices are not modified.
 func setMetricNames(r *result.Replication, names []string) {
-	r.Observations, r.Series = slices.Clone(r.Observations), slices.Clone(r.Series)
+	r.Observations = slices.Clone(r.Observations)
+	r.Series = slices.Clone(r.Series)
 	for i := range r.Observations {
 		r.Observations[i].Name = names[i]
 	}

@@ -27,7 +27,9 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 	slices.SortStableFunc(sorted, func(a, b *PartialResult) int {
 		return cmp.Or(cmp.Compare(a.RunRange.First, b.RunRange.First), cmp.Compare(a.RunRange.Last, b.RunRange.Last))
 	})
-	last, lastPart := 0, sorted[0] // last is the highest run number covered so far, and lastPart is the partial result that has it
+	// last is the highest run number covered so far, and lastPart is the partial result that has it
+	last := 0
+	lastPart := sorted[0]
 	for _, p := range sorted {
 		if p.RunRange.First <= last {
 			overlap := RunRange{p.RunRange.First, min(p.RunRange.Last, last)}
@@ -39,7 +41,8 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 				p.FileName, p.completedRuns, p.RunRange.Count(), p.rerunCommand(p.RunRange, p.FileName)))
 		}
 		if p.RunRange.Last > last {
-			last, lastPart = p.RunRange.Last, p
+			last = p.RunRange.Last
+			lastPart = p
 		}
 	}
 	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{last + 1, lastPart.SharedRunInfo.Replications}))...)

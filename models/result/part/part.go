@@ -28,7 +28,8 @@ type Run struct {
 func NewRun(header result.Header, spec *scenario.Spec) Run {
 	r := Run{Header: header, Files: spec.Files, Replications: spec.Replications}
 	for _, w := range result.ScenarioWarnings(spec) {
-		r.Warnings, r.WarningKinds = append(r.Warnings, w.Text), append(r.WarningKinds, w.Kind)
+		r.Warnings = append(r.Warnings, w.Text)
+		r.WarningKinds = append(r.WarningKinds, w.Kind)
 	}
 	return r
 }

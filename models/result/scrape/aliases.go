@@ -148,7 +148,8 @@ func (m mbean) movingAverageFamilies(rate MetricFamily) []MetricFamily {
 // at the first scrape after a gap.
 func ratePerSecond(c Clock, count TimeSeries) TimeSeries {
 	return ComputedSeries(func(k int) float64 {
-		now, before := count.At(k), count.At(k-1)
+		now := count.At(k)
+		before := count.At(k - 1)
 		if hasValue(now) && !hasValue(before) {
 			return 0
 		}
@@ -204,17 +205,22 @@ func cumulativeIdleNanoseconds(c Clock, idle TimeSeries) TimeSeries {
 // mskLagFamilies returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
 // partition.
 func mskLagFamilies(lag MetricFamily) []MetricFamily {
-	lag.Name, lag.Job, lag.LabelNames = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
-	total, highest := lag, lag
+	lag.Name = "kafka_consumer_group_ConsumerLagMetrics_Value"
+	lag.Job = scenario.JobKafka
+	lag.LabelNames = []string{"groupId", "topic", "partition"}
+	total := lag
+	highest := lag
 	total.buildRows = sumByTopic(lag.buildRows)
 	highest.buildRows = func(e *Exposition) (all []metricRow) {
 		for rest := lag.buildRows(e); len(rest) > 0; {
-			first, n := rest[0], 1
+			first := rest[0]
+			n := 1
 			for n < len(rest) && rest[n].clusterIndex == first.clusterIndex && slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
 				n++
 			}
 			first.labelValues, first.values = first.labelValues[:2], maxOfRows(rest[:n])
-			all, rest = append(all, first), rest[n:]
+			all = append(all, first)
+			rest = rest[n:]
 		}
 		return all
 	}

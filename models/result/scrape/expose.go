@@ -120,7 +120,8 @@ func (e *Exposition) volumeClaimName(broker int) string {
 // on port 9404.
 func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 	c := &e.Spec.Clusters[r.clusterIndex]
-	component, namespace := strimziClusterName(c)+"-"+job, "kafka"
+	component := strimziClusterName(c) + "-" + job
+	namespace := "kafka"
 	if c.Strimzi != nil {
 		namespace = cmp.Or(c.Strimzi.Namespace, namespace)
 	}

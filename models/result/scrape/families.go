@@ -70,8 +70,10 @@ func kafkaMetricName(metric, label string) string {
 func brokerFamilies() []MetricFamily {
 	const replicas, handlers = "kafka_server_replicamanager_", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle"
 	const network = "kafka_network_socketserver_networkprocessoravgidle"
-	topic, partition := []string{"topic"}, []string{"topic", "partition"}
-	handlersIdle, networkIdle := (*Exposition).requestHandlerIdleRows, perBrokerMetricRows(func(n *Node) TimeSeries { return n.NetworkThreadIdleFraction })
+	topic := []string{"topic"}
+	partition := []string{"topic", "partition"}
+	handlersIdle := (*Exposition).requestHandlerIdleRows
+	networkIdle := perBrokerMetricRows(func(n *Node) TimeSeries { return n.NetworkThreadIdleFraction })
 	return []MetricFamily{
 		{
 			Name:        kafkaMetricName(metricname.UnderReplicated, ""),
@@ -146,7 +148,8 @@ func controllerFamilies() []MetricFamily {
 // Strimzi also ships.
 func exporterFamilies() []MetricFamily {
 	const partitions = "kafka_topic_partition_"
-	partition, groupLabels := []string{"topic", "partition"}, []string{"consumergroup", "topic", "partition"}
+	partition := []string{"topic", "partition"}
+	groupLabels := []string{"consumergroup", "topic", "partition"}
 	return []MetricFamily{
 		{Name: "kafka_brokers", Description: "brokers that are not fenced", buildRows: perClusterMetricRows(countBrokersByFenced(0))},
 		{Name: "kafka_topic_partitions", LabelNames: partition[:1], Description: "partitions of a topic", buildRows: sumByTopic(perPartitionMetricRows(func(p *Partition) TimeSeries { return p.Leader.indicator(hasValue) }))},
@@ -174,7 +177,9 @@ func exporterFamilies() []MetricFamily {
 // burrowFamilies returns the metrics of Burrow itself (core/internal/httpserver/prometheus.go) and
 // of jirwin/burrow_exporter.
 func burrowFamilies() []MetricFamily {
-	partition, burrowLabels, exporterLabels := []string{"topic", "partition"}, []string{"consumer_group", "topic", "partition"}, []string{"group", "topic", "partition"}
+	partition := []string{"topic", "partition"}
+	burrowLabels := []string{"consumer_group", "topic", "partition"}
+	exporterLabels := []string{"group", "topic", "partition"}
 	return []MetricFamily{
 		{Name: "burrow_kafka_topic_partition_offset", LabelNames: partition, Description: "the last high watermark that Burrow observed", buildRows: highWatermarkRows(keepValuesDuringOutage)},
 		{Name: "burrow_kafka_consumer_current_offset", LabelNames: burrowLabels, Description: "the committed offset", buildRows: committedOffsetRows(keepValuesDuringOutage)},
@@ -190,7 +195,8 @@ func burrowFamilies() []MetricFamily {
 // kminionFamilies returns the metrics of redpanda-data/kminion (docs/metrics.md).
 func kminionFamilies() []MetricFamily {
 	const topic, group = "kminion_kafka_topic_", "kminion_kafka_consumer_group_"
-	partition, groupLabels := []string{"topic_name", "partition_id"}, []string{"group_id", "topic_name", "partition_id"}
+	partition := []string{"topic_name", "partition_id"}
+	groupLabels := []string{"group_id", "topic_name", "partition_id"}
 	return []MetricFamily{
 		{Name: "kminion_exporter_up", Description: "0 while any broker does not respond or any partition has no leader", buildRows: (*Exposition).kminionUpRows},
 		{Name: topic + "partition_high_water_mark", LabelNames: partition, Description: "the high watermark; absent while the leader is unavailable", buildRows: highWatermarkRows(hideValuesDuringOutage)},

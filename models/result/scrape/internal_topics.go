@@ -169,15 +169,20 @@ func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaSt
 	p := Partition{Number: number, internalTopic: t, MinISR: ConstantSeries(float64(t.minISR)), AddingReplicas: ConstantSeries(0), UncleanElections: ConstantSeries(0)}
 	var changes, nodes []int
 	for _, x := range t.placements {
-		changes, nodes = append(changes, x.firstScrapeIndex), append(nodes, x.replicasByPartition[number]...)
+		changes = append(changes, x.firstScrapeIndex)
+		nodes = append(nodes, x.replicasByPartition[number]...)
 	}
 	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
 		changes = slices.Concat(changes, brokers[b].inSync.changeScrapeIndices, brokers[b].leadsPreferredPartitions.changeScrapeIndices)
 		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{NodeIndex: b})
 	}
-	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicasByPartition[number], 0, 0
+	leader := NoLeader
+	isr := t.placements[0].replicasByPartition[number]
+	shrinks := 0
+	expands := 0
 	for _, k := range slices.Compact(slices.Sorted(slices.Values(changes))) {
-		replicas, before := t.replicasAt(number, k), isr
+		replicas := t.replicasAt(number, k)
+		before := isr
 		isr = slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return brokers[b].inSync.At(k) != 1 })
 		switch {
 		case len(isr) == 0:
@@ -185,7 +190,8 @@ func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaSt
 		case !slices.Contains(isr, leader) || brokers[replicas[0]].leadsPreferredPartitions.At(k) == 1:
 			leader = isr[0]
 		}
-		shrinks, expands = shrinks+countBrokersNotInISR(before, isr), expands+countBrokersNotInISR(isr, before)
+		shrinks += countBrokersNotInISR(before, isr)
+		expands += countBrokersNotInISR(isr, before)
 		p.Leader.Add(k, float64(leader))
 		p.PreferredLeader.Add(k, float64(replicas[0]))
 		p.ReplicaCount.Add(k, float64(len(replicas)))

@@ -47,13 +47,15 @@ func (e *Exposition) newKafkaExporter(cluster int) kafkaExporter {
 		}
 	}
 	x := kafkaExporter{metadataRefreshScrapeIndices: []int{0}}
-	busyUntil, refreshed := e.FirstScrapeAt, e.FirstScrapeAt-e.initialMetadataAge
+	busyUntil := e.FirstScrapeAt
+	refreshed := e.FirstScrapeAt - e.initialMetadataAge
 	timedOut := time.Duration(math.MinInt64) // time of the last metadata refresh that was caused by a timeout
 	for k := range e.ScrapeCount {
 		now := e.At(k)
 		if now >= busyUntil {
 			if now-refreshed >= metadataRefreshInterval || timedOut > refreshed {
-				refreshed, x.metadataRefreshScrapeIndices = now, append(x.metadataRefreshScrapeIndices, k)
+				refreshed = now
+				x.metadataRefreshScrapeIndices = append(x.metadataRefreshScrapeIndices, k)
 			}
 			busyUntil, timedOut = e.simulateMetricsCollection(cluster, stalls, now, timedOut)
 		}
@@ -149,7 +151,8 @@ func (e *Exposition) responsivenessSeries(n *Node) TimeSeries {
 func memberCountRows(kip848Value float64) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for g := range e.Groups {
-			spec, members := &e.Spec.Groups[g], e.Groups[g].MemberCount
+			spec := &e.Spec.Groups[g]
+			members := e.Groups[g].MemberCount
 			converted := e.zeroThenOneSeries(consumerProtocolStartTime(e.Spec, g))
 			described := DerivedSeries(func(k int) float64 {
 				if converted.At(k) == 1 {
@@ -166,7 +169,8 @@ func memberCountRows(kip848Value float64) metricRowsFunc {
 // consumerProtocolStartTime returns when a group becomes a KIP-848 group: before the run, when the first
 // migrated consumer joins, or never (scenario.Forever).
 func consumerProtocolStartTime(spec *scenario.Spec, group int) time.Duration {
-	g, since := &spec.Groups[group], scenario.Forever
+	g := &spec.Groups[group]
+	since := scenario.Forever
 	if g.Protocol.IsBrokerAssigned() {
 		return -HistoryBeforeRun
 	}

@@ -104,10 +104,12 @@ func (e *Exposition) meanRequestHandlerIdleFraction(n *Node) TimeSeries {
 			total := scrapes * n.RequestHandlerIdleFraction.At(e.baselineScrapeIndex())
 			for i := range e.ScrapeCount {
 				if n.Incarnation.At(i) != n.Incarnation.At(i-1) {
-					total, scrapes = 0, 0
+					total = 0
+					scrapes = 0
 				}
 				if n.UpSeries.At(i) == 1 {
-					total, scrapes = total+n.RequestHandlerIdleFraction.At(i), scrapes+1
+					total += n.RequestHandlerIdleFraction.At(i)
+					scrapes++
 				}
 				means = append(means, total/scrapes)
 			}
@@ -170,7 +172,8 @@ func counterIncreaseWhileLeader(p *Partition, broker int, count TimeSeries) Time
 		return ConstantSeries(0)
 	}
 	return DerivedSeries(func(k int) float64 {
-		total, before := 0.0, 0.0
+		total := 0.0
+		before := 0.0
 		for i, from := range leaderChanges {
 			until := k
 			if i+1 < len(leaderChanges) {
@@ -218,7 +221,8 @@ func brokerIngressRows(inBytes bool) metricRowsFunc {
 		for _, b := range e.brokerIndices() {
 			var topics []TimeSeries
 			for t := range e.Spec.Topics {
-				led, scale := seriesList[[2]int{b, t}], 1.0
+				led := seriesList[[2]int{b, t}]
+				scale := 1.0
 				if len(led) == 0 {
 					continue
 				}
@@ -248,7 +252,8 @@ func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
 	var bytes, records float64
 	for _, in := range inflows {
 		rate := max(float64(in.Producer.Rate.Peak)*in.RecordFraction, 1)
-		bytes, records = bytes+rate*in.MeanRecordBytes, records+rate
+		bytes += rate * in.MeanRecordBytes
+		records += rate
 	}
 	return bytes / max(records, 1)
 }
@@ -298,7 +303,8 @@ func volumeCapacityRows(compute func(size, used float64) float64) metricRowsFunc
 	return func(e *Exposition) (all []metricRow) {
 		brokers := e.brokerIndices()
 		for i, r := range e.volumeUsageRows() {
-			n, used := &e.Nodes[brokers[i]], r.values
+			n := &e.Nodes[brokers[i]]
+			used := r.values
 			if size := float64(e.Spec.Clusters[n.ClusterIndex].Brokers[n.ID-1].Hardware.Disk); size > 0 {
 				r.values = DerivedSeries(func(k int) float64 { return compute(size, used.At(k)) }, used)
 				all = append(all, r)

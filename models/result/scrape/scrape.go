@@ -33,7 +33,8 @@ func NewClock(spec *scenario.Spec, seed uint64) Clock {
 	step := spec.Scrape.EffectiveInterval()
 	stream := rng.New(seed, "prometheus", "phase")
 	c := Clock{FirstScrapeAt: stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(scrapeTimeResolution) - step, ScrapeInterval: step}
-	c.ScrapeCount, c.initialMetadataAge = c.FirstScrapeAtOrAfter(spec.Duration), stream.UniformDuration(0, metadataRefreshInterval-1)
+	c.ScrapeCount = c.FirstScrapeAtOrAfter(spec.Duration)
+	c.initialMetadataAge = stream.UniformDuration(0, metadataRefreshInterval-1)
 	return c
 }
 
@@ -188,7 +189,8 @@ func (r *Run) baselineScrapeIndex() int {
 // trails the reference by the same distance as early in the run. For example, the counter may be a
 // committed offset and the reference the partition's high watermark.
 func (r *Run) extendCounterBeforeRun(counter, reference TimeSeries) TimeSeries {
-	k, behind := r.baselineScrapeIndex(), 0.0
+	k := r.baselineScrapeIndex()
+	behind := 0.0
 	if k > 0 {
 		behind = reference.At(k) - counter.At(k)
 	} else {
@@ -216,7 +218,8 @@ func (r *Run) DegradedPeriods() []TimeRange {
 	var all []TimeRange
 	for i := range r.Spec.Faults {
 		f := &r.Spec.Faults[i]
-		k, before := r.FirstScrapeAtOrAfter(f.At+min(r.nominalFaultDuration(f), r.Spec.Duration)), max(r.FirstScrapeAtOrAfter(f.At)-1, 0)
+		k := r.FirstScrapeAtOrAfter(f.At + min(r.nominalFaultDuration(f), r.Spec.Duration))
+		before := max(r.FirstScrapeAtOrAfter(f.At)-1, 0)
 		for k < r.ScrapeCount && !r.hasClusterRecovered(k, before) {
 			k++
 		}

@@ -52,7 +52,8 @@ func DerivedSeries(at func(k int) float64, inputs ...TimeSeries) TimeSeries {
 // Add records the value at scrape k, which must be later than all scrapes added before.
 func (ts *TimeSeries) Add(k int, v float64) {
 	if n := len(ts.values); n == 0 || math.Float64bits(ts.values[n-1]) != math.Float64bits(v) {
-		ts.changeScrapeIndices, ts.values = append(ts.changeScrapeIndices, k), append(ts.values, v)
+		ts.changeScrapeIndices = append(ts.changeScrapeIndices, k)
+		ts.values = append(ts.values, v)
 	}
 }
 

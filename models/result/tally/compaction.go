@@ -45,7 +45,8 @@ func (c *Counts) addCompactionMetrics(l *metricValueList) {
 	}
 	longest := 0.0
 	for g := range c.Groups {
-		label, overrun := metricname.OfGroup(c.Spec.Groups[g].Name), c.tombstoneOverrun(g).Seconds()
+		label := metricname.OfGroup(c.Spec.Groups[g].Name)
+		overrun := c.tombstoneOverrun(g).Seconds()
 		l.addSupersededRecords(label, c.Groups[g].ConsumptionByTopic)
 		l.addValue(result.MetricTombstoneOverrun, label, overrun)
 		longest = max(longest, overrun)
@@ -58,7 +59,8 @@ func (c *Counts) addCompactionMetrics(l *metricValueList) {
 // (Cleaner.shouldRetainRecord), and this pass comes at least min.compaction.lag.ms after the write. A
 // restore also reads old tombstones, so the minimum lag does not protect it.
 func (c *Counts) tombstoneOverrun(group int) (overrun time.Duration) {
-	spec, counts := &c.Spec.Groups[group], &c.Groups[group]
+	spec := &c.Spec.Groups[group]
+	counts := &c.Groups[group]
 	lag := time.Duration(counts.LagTime.Max())
 	for _, t := range spec.Topics {
 		retention, minLag := c.Spec.TombstoneRetention(t)

@@ -57,9 +57,11 @@ func lagSeriesKeys(spec *scenario.Spec, perPartition bool) []lagSeriesKey {
 	var keys []lagSeriesKey
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {
-			first, count := allPartitions, 1
+			first := allPartitions
+			count := 1
 			if perPartition {
-				first, count = 0, spec.Topics[t].Partitions
+				first = 0
+				count = spec.Topics[t].Partitions
 			}
 			if len(keys)+count > MaxLagSeries {
 				return nil

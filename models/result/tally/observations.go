@@ -41,7 +41,8 @@ func (l *metricValueList) addRatio(name, label string, numerator, denominator fl
 func (l *metricValueList) addDistribution(name, label string, d *stats.Sketch) {
 	o := result.Observation{Name: name + label}
 	if d.Count() > 0 {
-		o.Observed, o.Distribution = true, d
+		o.Observed = true
+		o.Distribution = d
 	}
 	l.items = append(l.items, o)
 }
@@ -105,7 +106,8 @@ type recordSum struct {
 func (s *recordSum) addRecordsOf(p *scenario.Producer, records *TopicRecords) {
 	s.add(records)
 	if p.Arrivals == scenario.SendAfterAck {
-		s.hasSynchronous, s.ackedOfSynchronous = true, s.ackedOfSynchronous+records.Acked
+		s.hasSynchronous = true
+		s.ackedOfSynchronous += records.Acked
 	}
 }
 
@@ -113,9 +115,11 @@ func (s *recordSum) addRecordsOf(p *scenario.Producer, records *TopicRecords) {
 // producers, once for each topic, and once for each producer.
 func (c *Counts) forEachProducerGrouping(visit func(label string, sum *recordSum)) {
 	var all recordSum
-	byTopic, byProducer := make([]recordSum, len(c.Spec.Topics)), make([]recordSum, len(c.Producers))
+	byTopic := make([]recordSum, len(c.Spec.Topics))
+	byProducer := make([]recordSum, len(c.Producers))
 	for i := range c.Producers {
-		parts, spec := c.Producers[i].topicRecords(), &c.Spec.Producers[i]
+		parts := c.Producers[i].topicRecords()
+		spec := &c.Spec.Producers[i]
 		for k := range parts {
 			for _, sum := range []*recordSum{&all, &byTopic[spec.TopicIndexes()[k]], &byProducer[i]} {
 				sum.addRecordsOf(spec, &parts[k])
@@ -177,7 +181,9 @@ func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {
 // addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
 // groups.
 func (l *metricValueList) addRebalanceMetrics(label string, groups []Group) {
-	count, pause, paused := int64(0), time.Duration(0), false
+	count := int64(0)
+	pause := time.Duration(0)
+	paused := false
 	for g := range groups {
 		count += groups[g].Rebalances
 		pause = max(pause, groups[g].LongestRebalancePause)
@@ -223,7 +229,8 @@ func (c *Counts) consumptionByTopic() (all []TopicConsumption, byTopic [][]Topic
 	for g := range c.Groups {
 		for k, r := range c.Groups[g].ConsumptionByTopic {
 			t := c.Spec.Groups[g].Topics[k]
-			all, byTopic[t] = append(all, r), append(byTopic[t], r)
+			all = append(all, r)
+			byTopic[t] = append(byTopic[t], r)
 		}
 	}
 	return all, byTopic
@@ -232,10 +239,16 @@ func (c *Counts) consumptionByTopic() (all []TopicConsumption, byTopic [][]Topic
 // addConsumptionMetrics adds the duplicate, ordering, retry and delivery latency metrics, aggregated over
 // the given consumption counts.
 func (l *metricValueList) addConsumptionMetrics(label string, consumption []TopicConsumption) {
-	duplicated, outOfOrder, delivery := int64(0), int64(0), new(stats.Sketch)
-	retried, dead, canFail := int64(0), int64(0), false
+	duplicated := int64(0)
+	outOfOrder := int64(0)
+	delivery := new(stats.Sketch)
+	retried := int64(0)
+	dead := int64(0)
+	canFail := false
 	for i := range consumption {
-		retried, dead, canFail = retried+consumption[i].RetriedRecords, dead+consumption[i].DeadLetteredRecords, canFail || consumption[i].CanProcessingFail
+		retried += consumption[i].RetriedRecords
+		dead += consumption[i].DeadLetteredRecords
+		canFail = canFail || consumption[i].CanProcessingFail
 		duplicated += consumption[i].DuplicatedRecords
 		outOfOrder += consumption[i].OutOfOrderRecords
 		delivery.Merge(consumption[i].DeliveryLatency)
@@ -271,14 +284,16 @@ func (c *Counts) totalPartitionLifetimeNanos(topic int) float64 {
 // with indices in [from, to).
 func (c *Counts) addPartitionMetrics(l *metricValueList, label string, from, to int) {
 	var sum Topic
-	failover, totalTime := new(stats.Sketch), 0.0
+	failover := new(stats.Sketch)
+	totalTime := 0.0
 	for t := from; t < to; t++ {
 		x := &c.Topics[t]
 		sum.CleanElections += x.CleanElections
 		sum.UncleanElections += x.UncleanElections
 		sum.ISRShrinks += x.ISRShrinks
 		sum.ISRExpands += x.ISRExpands
-		sum.LongestProduceStall, sum.LongestPendingFailover = max(sum.LongestProduceStall, x.LongestProduceStall), max(sum.LongestPendingFailover, x.LongestPendingFailover)
+		sum.LongestProduceStall = max(sum.LongestProduceStall, x.LongestProduceStall)
+		sum.LongestPendingFailover = max(sum.LongestPendingFailover, x.LongestPendingFailover)
 		sum.LeaderlessTime += x.LeaderlessTime
 		sum.UnderReplicatedTime += x.UnderReplicatedTime
 		sum.HasRecoveringReplica = sum.HasRecoveringReplica || x.HasRecoveringReplica
@@ -309,12 +324,16 @@ func (c *Counts) addGroupMetrics(l *metricValueList) {
 	l.addDistribution(metricname.LagTime, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
 	l.addDistribution(metricname.LagCommitted, "",
 		c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.CommittedOffsetLag }))
-	drain, drained, undrained := time.Duration(0), false, false
-	used, members := time.Duration(0), new(stats.Sketch)
+	drain := time.Duration(0)
+	drained := false
+	undrained := false
+	used := time.Duration(0)
+	members := new(stats.Sketch)
 	for i := range c.Groups {
 		g := &c.Groups[i]
 		if d, ok := g.LagPeak.DrainTime(); ok {
-			drain, drained = max(drain, d), true
+			drain = max(drain, d)
+			drained = true
 		}
 		undrained = undrained || g.LagPeak.IsUndrained() // The overall lag drain time is unknown if any group's lag has not drained.
 		used += c.totalPodRunTime(i)
@@ -381,7 +400,8 @@ func (c *Counts) addBrokerMetrics(l *metricValueList) {
 	}
 	labels := brokerLabels(c.Spec)
 	for i := range c.Brokers {
-		b, label := &c.Brokers[i], labels[i]
+		b := &c.Brokers[i]
+		label := labels[i]
 		l.addUtilization(metricname.BrokerUtilization, label, b.MeanUtilization)
 		l.addUtilization(metricname.BrokerUtilizationPeak, label, b.PeakUtilization)
 		l.addDistribution(metricname.NetworkIn, label, b.NetworkInBytesPerSecond)

@@ -76,7 +76,8 @@ func (c *Counts) addMaintenanceAndDiskMetrics(l *metricValueList) {
 // The metric has a value only if all tasks finished while the producers were still generating load.
 // A task that continues without load speeds up, so its duration would be misleading.
 func (c *Counts) addLongestTaskDuration(l *metricValueList, metric string, tasks []MaintenanceTask) {
-	longest, ended := time.Duration(0), len(tasks) > 0
+	longest := time.Duration(0)
+	ended := len(tasks) > 0
 	for _, t := range tasks {
 		ended = ended && t.FinishedAt <= c.Spec.Duration
 		if ended {
@@ -95,7 +96,8 @@ func (c *Counts) addLongestTaskDuration(l *metricValueList, metric string, tasks
 func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress bool) {
 	o := &l.items[len(l.items)-1]
 	if inProgress {
-		o.Unfinished, o.Elapsed = true, max(o.Elapsed, elapsed.Seconds())
+		o.Unfinished = true
+		o.Elapsed = max(o.Elapsed, elapsed.Seconds())
 	}
 }
 
@@ -104,9 +106,11 @@ func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress b
 func (c *Counts) maintenanceAndDiskWarnings() (warnings []diag.Warning) {
 	o := &c.ClusterOperations
 	for i, t := range slices.Concat(o.Reassignments, o.RollingRestarts) {
-		kind, metric := diag.ReassignmentUnfinished, metricname.ReassignTime
+		kind := diag.ReassignmentUnfinished
+		metric := metricname.ReassignTime
 		if i >= len(o.Reassignments) {
-			kind, metric = diag.RestartUnfinished, metricname.RestartTime
+			kind = diag.RestartUnfinished
+			metric = metricname.RestartTime
 		}
 		warning := kind.Warningf("%s had not finished when the load ended, so %s has no value", t.Name, metric)
 		if t.FinishedAt > c.Spec.Duration && !slices.Contains(warnings, warning) {

@@ -82,7 +82,8 @@ func (c *Counts) addRecoveryTimesOfGroups(l *metricValueList) {
 		c.addRecoveryTime(l, metricname.RTOConsumers, label, ends[i:i+1], func(r *Recovery) (at time.Duration, applies bool) {
 			for _, g := range ends[i].Groups {
 				resumeAt, found := r.ResumeAtByGroup[g]
-				at, applies = max(at, resumeAt), applies || found
+				at = max(at, resumeAt)
+				applies = applies || found
 			}
 			return at, applies && isObserved
 		})
@@ -144,9 +145,13 @@ func (c *Counts) addRecoveryPointMetrics(l *metricValueList) {
 func (c *Counts) addRecoveryTime(
 	l *metricValueList, metric, label string, ends []scenario.PipelineEnd, resumeTime func(*Recovery) (at time.Duration, applies bool),
 ) {
-	longest, isObserved, isUnfinished := time.Duration(0), false, false
+	longest := time.Duration(0)
+	isObserved := false
+	isUnfinished := false
 	add := func(failedAt, resumeAt time.Duration) {
-		longest, isObserved, isUnfinished = max(longest, min(resumeAt, c.Spec.Duration)-failedAt), true, isUnfinished || resumeAt >= c.Spec.Duration
+		longest = max(longest, min(resumeAt, c.Spec.Duration)-failedAt)
+		isObserved = true
+		isUnfinished = isUnfinished || resumeAt >= c.Spec.Duration
 	}
 	hasFailedOver := false
 	for i := range c.Regions.Recoveries {

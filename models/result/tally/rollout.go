@@ -52,7 +52,8 @@ func (c *Counts) addRolloutTotals(l *metricValueList, label string, callers []in
 	var detection, share, users, overhead float64
 	hasRollout := false
 	for _, i := range callers {
-		q, r := &c.Spec.Requests[i], &c.RequestCountsByCaller[i].Rollout
+		q := &c.Spec.Requests[i]
+		r := &c.RequestCountsByCaller[i].Rollout
 		wrong += c.RequestCountsByCaller[i].Wrong
 		if q.Rollout == nil {
 			continue
@@ -67,7 +68,8 @@ func (c *Counts) addRolloutTotals(l *metricValueList, label string, callers []in
 			}
 		}
 		users += affectedUsers(q.Rollout.Users, q.Rollout.Steps, r.Steps)
-		shadowRequests, overhead = shadowRequests+r.ShadowRequests, max(overhead, r.ShadowOverhead)
+		shadowRequests += r.ShadowRequests
+		overhead = max(overhead, r.ShadowOverhead)
 	}
 	l.addOptionalValue(metricname.RequestsWrong, label, float64(wrong), len(callers) > 0)
 	if !hasRollout {
@@ -88,9 +90,11 @@ func (c *Counts) addRolloutStep(l *metricValueList, step int, callers []int) {
 	var share, users float64
 	isReached := false
 	for _, i := range callers {
-		plan, r := c.Spec.Requests[i].Rollout, &c.RequestCountsByCaller[i].Rollout
+		plan := c.Spec.Requests[i].Rollout
+		r := &c.RequestCountsByCaller[i].Rollout
 		if r.hasReached(plan, plan.Steps[step]) {
-			isReached, share = true, max(share, plan.Steps[step].Share)
+			isReached = true
+			share = max(share, plan.Steps[step].Share)
 		}
 		wrong += r.Steps[step].Wrong
 		users += affectedUsers(plan.Users, plan.Steps[step:step+1], r.Steps[step:step+1])
@@ -124,7 +128,8 @@ func (c *Counts) detectionTime(q *scenario.RequestSource, alarm time.Duration) t
 // users between two consecutive shares are exposed to all steps with the larger one or more.
 func affectedUsers(users int, steps []scenario.RolloutStep, counts []RolloutStepCounts) float64 {
 	type cohort struct{ share, requests float64 }
-	cohorts, requests := []cohort{{}}, 0.0
+	cohorts := []cohort{{}}
+	requests := 0.0
 	for i, step := range steps {
 		cohorts = append(cohorts, cohort{step.Share, float64(counts[i].Wrong + counts[i].Unanswered)})
 		requests += cohorts[i+1].requests
@@ -133,7 +138,8 @@ func affectedUsers(users int, steps []scenario.RolloutStep, counts []RolloutStep
 		return requests
 	}
 	slices.SortStableFunc(cohorts, func(a, b cohort) int { return cmp.Compare(b.share, a.share) })
-	affected, logMissed := 0.0, 0.0
+	affected := 0.0
+	logMissed := 0.0
 	for i, c := range cohorts[:len(cohorts)-1] {
 		if c.requests > 0 {
 			logMissed += float64(c.requests * math.Log1p(-1/max(1, c.share*float64(users))))
@@ -146,7 +152,8 @@ func affectedUsers(users int, steps []scenario.RolloutStep, counts []RolloutStep
 // rolloutWarnings returns a warning for each validator that missed a problem which users saw.
 func (c *Counts) rolloutWarnings() (warnings []diag.Warning) {
 	for i := range c.RequestCountsByCaller {
-		q, r := &c.Spec.Requests[i], &c.RequestCountsByCaller[i].Rollout
+		q := &c.Spec.Requests[i]
+		r := &c.RequestCountsByCaller[i].Rollout
 		if q.Rollout != nil && q.Rollout.Validator != nil && !r.HasAlarm && slices.ContainsFunc(r.Steps, func(s RolloutStepCounts) bool { return s.Wrong > 0 }) {
 			warnings = append(warnings, diag.ValidatorMissedErrors.Warning(
 				"the validator of the rollout to "+c.Spec.Services[q.Rollout.To].Name+" raised no alarm "+

@@ -81,7 +81,8 @@ func NewTimeSeriesLayout(spec *scenario.Spec) TimeSeriesLayout {
 		l.Names = append(l.Names, metricname.ServiceBusy+metricname.OfService(spec.Services[i].Name))
 	}
 	if spec.CountsWrongResults() {
-		l.wrongResultsSeriesIndex, l.Names = len(l.Names), append(l.Names, metricname.RequestsWrong)
+		l.wrongResultsSeriesIndex = len(l.Names)
+		l.Names = append(l.Names, metricname.RequestsWrong)
 	}
 	return l
 }

@@ -25,7 +25,8 @@ func (c *Counts) FoldStandbyGroups(all scenario.StandbyGroups) {
 
 func (g *Group) addLaterPeriod(o *Group) {
 	g.Rebalances += o.Rebalances
-	g.LongestRebalancePause, g.HasRebalancePause = max(g.LongestRebalancePause, o.LongestRebalancePause), g.HasRebalancePause || o.HasRebalancePause
+	g.LongestRebalancePause = max(g.LongestRebalancePause, o.LongestRebalancePause)
+	g.HasRebalancePause = g.HasRebalancePause || o.HasRebalancePause
 	g.LongestRestore = max(g.LongestRestore, o.LongestRestore)
 	g.LagPeak.addLaterPeriod(&o.LagPeak)
 	g.LagRecords, g.LagTime = union(g.LagRecords, o.LagRecords), union(g.LagTime, o.LagTime)
@@ -40,7 +41,9 @@ func (p *LagPeakTracker) addLaterPeriod(o *LagPeakTracker) {
 	case o.peakLag > p.peakLag:
 		*p = *o
 	case p.IsUndrained() && o.lastSampleAt > p.lastSampleAt:
-		p.drainedAt, p.isDrained, p.lastSampleAt = max(p.lastSampleAt, o.drainedAt), !o.IsUndrained(), o.lastSampleAt
+		p.drainedAt = max(p.lastSampleAt, o.drainedAt)
+		p.isDrained = !o.IsUndrained()
+		p.lastSampleAt = o.lastSampleAt
 	}
 }
 

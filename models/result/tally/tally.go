@@ -80,7 +80,8 @@ func (p *Producer) SumTopics() {
 	for k := range p.ByTopic {
 		sum.add(&p.ByTopic[k])
 	}
-	p.RecordCounts, p.MaxPossibleAckedLoss = sum.RecordCounts, sum.MaxPossibleAckedLoss
+	p.RecordCounts = sum.RecordCounts
+	p.MaxPossibleAckedLoss = sum.MaxPossibleAckedLoss
 }
 
 // A Topic holds the counts of one topic, aggregated over its partitions.
@@ -227,11 +228,14 @@ func (p *LagPeakTracker) Observe(at time.Duration, lag int64, inWarmup bool) {
 		p.baselineLag = lag
 	}
 	if lag > p.peakLag {
-		p.peakLag, p.peakAt, p.isDrained = lag, at, false
+		p.peakLag = lag
+		p.peakAt = at
+		p.isDrained = false
 		return
 	}
 	if !p.isDrained && p.peakLag > 0 && lag <= p.baselineLag+(p.peakLag-p.baselineLag)/10 {
-		p.drainedAt, p.isDrained = at, true
+		p.drainedAt = at
+		p.isDrained = true
 	}
 }
 

@@ -16,7 +16,8 @@ func (c *Counts) addTieredStorageMetrics(l *metricValueList) {
 	if !c.Spec.HasTieredStorage() {
 		return
 	}
-	t, isKnown := c.Tiered, c.Tiered != nil
+	t := c.Tiered
+	isKnown := c.Tiered != nil
 	if !isKnown {
 		t = new(TieredStorage)
 	}

@@ -55,7 +55,8 @@ func (l *breakdownList) add(metric string, ways way.Counts, labels ...string) {
 	for _, label := range append(labels, "") {
 		i, found := l.indexOf[metric+label]
 		if !found {
-			i, l.items = len(l.items), append(l.items, way.Breakdown{Metric: metric + label})
+			i = len(l.items)
+			l.items = append(l.items, way.Breakdown{Metric: metric + label})
 			l.indexOf[metric+label] = i
 		}
 		l.items[i].Counts.Merge(ways)
@@ -65,10 +66,13 @@ func (l *breakdownList) add(metric string, ways way.Counts, labels ...string) {
 // Ways returns the ways of every count of losses, duplicates and failed requests that is not 0, under the
 // names of MetricObservations.
 func (c *Counts) Ways() []way.Breakdown {
-	l, topics := breakdownList{indexOf: map[string]int{}}, TopicLabels(c.Spec)
+	l := breakdownList{indexOf: map[string]int{}}
+	topics := TopicLabels(c.Spec)
 	for i := range c.Producers {
 		spec := &c.Spec.Producers[i]
-		parts, indexes, label := c.Producers[i].topicRecords(), spec.TopicIndexes(), metricname.OfProducer(spec.Name)
+		parts := c.Producers[i].topicRecords()
+		indexes := spec.TopicIndexes()
+		label := metricname.OfProducer(spec.Name)
 		for k := range parts {
 			for _, x := range parts[k].Ways.pairedWith(&parts[k].RecordCounts) {
 				l.add(x.metric, *x.ways, topics[indexes[k]], label)
@@ -83,7 +87,8 @@ func (c *Counts) Ways() []way.Breakdown {
 		}
 	}
 	for i := range c.RequestCountsByCaller {
-		r, label := &c.RequestCountsByCaller[i], metricname.OfCaller(c.Spec.Requests[i].Name)
+		r := &c.RequestCountsByCaller[i]
+		label := metricname.OfCaller(c.Spec.Requests[i].Name)
 		l.add(metricname.RequestsFailed, r.FailedWays, label)
 		l.add(metricname.RequestsDropped, r.DroppedWays, label)
 	}

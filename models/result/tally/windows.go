@@ -24,10 +24,15 @@ func (l *metricValueList) addWindowCounts(label string, groups []Group) {
 		if w == nil {
 			continue
 		}
-		isObserved, sum.HasDetails = true, w.HasDetails
-		sum.Total, sum.Wrong, sum.Missing = sum.Total+w.Total, sum.Wrong+w.Wrong, sum.Missing+w.Missing
-		sum.LateRecords, sum.NoStop = sum.LateRecords+w.LateRecords, sum.NoStop+w.NoStop
-		sum.StateBytes, sum.DeduplicationBytes = sum.StateBytes+w.StateBytes, sum.DeduplicationBytes+w.DeduplicationBytes
+		isObserved = true
+		sum.HasDetails = w.HasDetails
+		sum.Total += w.Total
+		sum.Wrong += w.Wrong
+		sum.Missing += w.Missing
+		sum.LateRecords += w.LateRecords
+		sum.NoStop += w.NoStop
+		sum.StateBytes += w.StateBytes
+		sum.DeduplicationBytes += w.DeduplicationBytes
 		for cause, n := range w.WrongByCause {
 			sum.WrongByCause[cause] += n
 		}

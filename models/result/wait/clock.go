@@ -113,12 +113,14 @@ func (c *Clock) markBefore(next time.Duration) {
 	if len(c.markTimes) >= max(c.thinAt, minMarksToThin) {
 		c.thin()
 	}
-	c.markTimes, c.markTotals = append(c.markTimes, c.chargedTo), append(c.markTotals, c.totals...)
+	c.markTimes = append(c.markTimes, c.chargedTo)
+	c.markTotals = append(c.markTotals, c.totals...)
 }
 
 // thin drops each mark whose neighbours are close enough for their age.
 func (c *Clock) thin() {
-	kept, last := 1, len(c.markTimes)-1
+	kept := 1
+	last := len(c.markTimes) - 1
 	for m := 1; m <= last; m++ {
 		if m < last && (c.markTimes[m+1]-c.markTimes[kept-1]) <= (c.chargedTo-c.markTimes[m+1])/marksPerAge {
 			continue
@@ -127,7 +129,9 @@ func (c *Clock) thin() {
 		copy(c.totalsOfMark(kept), c.totalsOfMark(m))
 		kept++
 	}
-	c.markTimes, c.markTotals, c.thinAt = c.markTimes[:kept], c.markTotals[:kept*len(c.states)], 2*kept
+	c.markTimes = c.markTimes[:kept]
+	c.markTotals = c.markTotals[:kept*len(c.states)]
+	c.thinAt = 2 * kept
 }
 
 func (c *Clock) totalsOfMark(m int) []float64 {
@@ -146,9 +150,12 @@ func (c *Clock) positionOf(t time.Duration) position {
 		return position{before: c.totals, after: c.totals, uncharged: max(0, t-c.chargedTo).Seconds()}
 	}
 	next := max(1, sort.Search(len(c.markTimes), func(m int) bool { return c.markTimes[m] > t }))
-	p, start, end := position{before: c.totalsOfMark(next - 1), after: c.totals}, c.markTimes[next-1], c.chargedTo
+	p := position{before: c.totalsOfMark(next - 1), after: c.totals}
+	start := c.markTimes[next-1]
+	end := c.chargedTo
 	if next < len(c.markTimes) {
-		p.after, end = c.totalsOfMark(next), c.markTimes[next]
+		p.after = c.totalsOfMark(next)
+		end = c.markTimes[next]
 	}
 	p.fraction = float64(max(0, t-start)) / float64(end-start)
 	return p
@@ -173,6 +180,8 @@ func (c *Clock) indexOf(s State) int {
 	for m := range c.markTimes {
 		copy(wider[m*(width+1):], c.markTotals[m*width:(m+1)*width])
 	}
-	c.states, c.totals, c.markTotals = append(c.states, s), append(c.totals, 0), wider
+	c.states = append(c.states, s)
+	c.totals = append(c.totals, 0)
+	c.markTotals = wider
 	return width
 }

@@ -23,14 +23,16 @@ func TestClockMatchesTheFullHistory(t *testing.T) {
 	for i := range 200_000 {
 		p := period{now, now + time.Duration(1+random.IntN(1e6)), states[random.IntN(2)]}
 		if i%50_000 == 30_000 {
-			p.end, p.state = now+10*time.Second, states[2]
+			p.end = now + 10*time.Second
+			p.state = states[2]
 		}
 		if i%2 == 0 {
 			clock.Switch(now, p.state)
 		} else {
 			clock.Charge(now, p.end, Parts{{p.state, 7}})
 		}
-		history, now = append(history, p), p.end
+		history = append(history, p)
+		now = p.end
 	}
 	if n := len(clock.markTimes); n > 3000 {
 		t.Errorf("the clock keeps %d marks of %d periods", n, len(history))

@@ -70,10 +70,12 @@ const maxAssignments = 512
 func (h *GroupHistory) NoteAssignment(at time.Duration, g *scenario.Group, running, partitions int, ownerOf func(int) int32) {
 	for h.resolution = max(h.resolution, time.Second); len(h.assignments) >= maxAssignments; {
 		old := h.assignments
-		h.assignments, h.resolution = nil, 2*h.resolution
+		h.assignments = nil
+		h.resolution = 2 * h.resolution
 		for _, a := range old {
 			next := h.slotAt(a.from)
-			next.running, next.owners = a.running, a.owners
+			next.running = a.running
+			next.owners = a.owners
 		}
 	}
 	a := h.slotAt(at)
@@ -134,11 +136,15 @@ func secondsOfWork(w *Wait) float64 { return w.Parts.Of(Processing) + w.Parts.Of
 // slowdownDuring returns the slowdown that cost the most time during a wait, or nil.
 func (h *GroupHistory) slowdownDuring(w *Wait, g *scenario.Group) *Slowdown {
 	from, to := w.Period()
-	most, at, found := 0.0, time.Duration(0), Slowdown{}
+	most := 0.0
+	at := time.Duration(0)
+	found := Slowdown{}
 	for _, s := range h.slowdowns {
 		start, end := max(from, s.from), min(to, s.to)
 		if lost := (end - start).Seconds() * (1 - 1/s.factor); end > start && lost > most {
-			most, at, found.Factor = lost, start+(end-start)/2, s.factor
+			most = lost
+			at = start + (end-start)/2
+			found.Factor = s.factor
 		}
 	}
 	if most == 0 {
@@ -195,12 +201,16 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 	if w.Seconds < 1 {
 		to = max(to, min(from+minSteadyPeriod, arrivals.Until))
 	}
-	loadAt, length := h.loadsOf(arrivals.ByPartition(from, to), arrivals), (to-from)/stepCount
+	loadAt := h.loadsOf(arrivals.ByPartition(from, to), arrivals)
+	length := (to - from) / stepCount
 	var load Load
-	steps, behindByConsumers, backlogSeconds := make([]loadStep, stepCount), map[int]float64{}, 0.0
+	steps := make([]loadStep, stepCount)
+	behindByConsumers := map[int]float64{}
+	backlogSeconds := 0.0
 	overloadedSteps := 0.0
 	for i := range steps {
-		s, start := &steps[i], from+time.Duration(i)*length
+		s := &steps[i]
+		start := from + time.Duration(i)*length
 		s.Load, s.records = loadAt(start+length/2), arrivals.Total(start, start+length)
 		if needed := s.records * s.Busiest.Share / consumerRate; needed > length.Seconds() {
 			backlogSeconds += needed - length.Seconds()
@@ -225,14 +235,17 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 		return nil
 	}
 	records, isSteady := peakOf(steps)
-	load.Rate, load.IsSteady, load.ConsumerRate = records/length.Seconds(), isSteady, consumerRate
+	load.Rate = records / length.Seconds()
+	load.IsSteady = isSteady
+	load.ConsumerRate = consumerRate
 	return &load
 }
 
 // loadsOf returns a function that divides the records of the partitions by the assignment at a given time. It keeps its
 // last result, because most calls find the same assignment.
 func (h *GroupHistory) loadsOf(records []float64, arrivals *Arrivals) func(at time.Duration) Load {
-	index, load := -1, Load{}
+	index := -1
+	load := Load{}
 	return func(at time.Duration) Load {
 		if i := h.indexAt(at); i != index {
 			index, load = i, h.assignments[i].divide(records, arrivals)
@@ -248,14 +261,18 @@ func peakOf(steps []loadStep) (records float64, isSteady bool) {
 		chanceRange = 6 // in standard deviations of a Poisson count; 16 equal steps exceed it in 0.2 % of the cases
 		tolerance   = 0.05
 	)
-	lowest, highest, count := math.Inf(1), 0.0, 0.0
+	lowest := math.Inf(1)
+	highest := 0.0
+	count := 0.0
 	for i := range steps {
-		lowest, highest = min(lowest, steps[i].records), max(highest, steps[i].records)
+		lowest = min(lowest, steps[i].records)
+		highest = max(highest, steps[i].records)
 	}
 	threshold := highest - float64(chanceRange*math.Sqrt(highest))
 	for i := range steps {
 		if steps[i].records >= threshold {
-			records, count = records+steps[i].records, count+1
+			records += steps[i].records
+			count++
 		}
 	}
 	return records / count, threshold <= (1+tolerance)*lowest
@@ -293,7 +310,9 @@ func (a *assignment) divide(records []float64, arrivals *Arrivals) (l Load) {
 		if c.partitions == 0 || records[p] > records[c.hottest] {
 			c.hottest = p
 		}
-		c.records, c.partitions, l.Partitions = c.records+records[p], c.partitions+1, l.Partitions+1
+		c.records += records[p]
+		c.partitions++
+		l.Partitions++
 		if c.records >= busiest.records {
 			busiest = *c
 		}

@@ -79,9 +79,11 @@ func (p Parts) ByReason() []ReasonPart {
 	for _, part := range sorted {
 		i := slices.IndexFunc(groups, func(g ReasonPart) bool { return g.Reason == part.Event.Reason() })
 		if i < 0 {
-			i, groups = len(groups), append(groups, ReasonPart{Reason: part.Event.Reason()})
+			i = len(groups)
+			groups = append(groups, ReasonPart{Reason: part.Event.Reason()})
 		}
-		groups[i].Seconds, groups[i].Events = groups[i].Seconds+part.Seconds, append(groups[i].Events, part)
+		groups[i].Seconds += part.Seconds
+		groups[i].Events = append(groups[i].Events, part)
 	}
 	slices.SortStableFunc(groups, func(a, b ReasonPart) int { return cmp.Compare(b.Seconds, a.Seconds) })
 	return groups

@@ -59,7 +59,9 @@ func (b *bucket) add(o *Observation) {
 	case b.votes >= o.Weight:
 		b.votes -= o.Weight
 	default:
-		b.at, b.origin, b.votes = o.At, o.Origin, o.Weight-b.votes
+		b.at = o.At
+		b.origin = o.Origin
+		b.votes = o.Weight - b.votes
 		b.origin.Users = slices.Clone(o.Origin.Users)
 	}
 }
@@ -75,7 +77,8 @@ func (r *Recorder) Observe(o *Observation) {
 	seconds := o.Parts.Total()
 	r.intervals.at(o.At).raise(o.Parts)
 	if seconds > r.peakSeconds {
-		r.peakSeconds, r.peak = seconds, Observation{At: o.At, Parts: append(r.peak.Parts[:0], o.Parts...), Origin: o.Origin}
+		r.peakSeconds = seconds
+		r.peak = Observation{At: o.At, Parts: append(r.peak.Parts[:0], o.Parts...), Origin: o.Origin}
 		r.peak.Origin.Users = slices.Clone(o.Origin.Users)
 	}
 	if !r.KeepsDistribution || !(o.Weight > 0) {
@@ -157,7 +160,8 @@ func (r *Recorder) nearestBucket(seconds float64) *bucket {
 	found := false
 	for key := range r.buckets { // order: ties go to the larger key.
 		if !found || distance(key) < distance(nearest) || distance(key) == distance(nearest) && key > nearest {
-			nearest, found = key, true
+			nearest = key
+			found = true
 		}
 	}
 	return r.buckets[nearest]

@@ -38,9 +38,11 @@ func (r *Recorder) SampleMany(at, length time.Duration, count int64) (weight flo
 			r.counts = append(r.counts, make([]bucketCount, i+1-len(r.counts))...)
 		}
 		c := &r.counts[i]
-		c.all, c.skipped = c.all+count, c.skipped+count
+		c.all += count
+		c.skipped += count
 		if c.all == count || c.skipped*c.skipped >= 4*c.all {
-			weight, c.skipped = float64(c.skipped), 0
+			weight = float64(c.skipped)
+			c.skipped = 0
 			return weight, true
 		}
 	}

@@ -50,14 +50,16 @@ func (p *intervalPeaks) at(t time.Duration) *intervalPeak {
 }
 
 func (p *intervalPeaks) moveTo(t time.Duration) {
-	p.step, t = max(p.step, firstInterval), max(t, 0)
+	p.step = max(p.step, firstInterval)
+	t = max(t, 0)
 	for t/p.step >= maxIntervals {
 		p.double()
 	}
 	if missing := int(t/p.step) + 1 - len(p.peaks); missing > 0 {
 		p.peaks = append(p.peaks, make([]intervalPeak, missing)...)
 	}
-	p.latest, p.start = int(t/p.step), t.Truncate(p.step)
+	p.latest = int(t / p.step)
+	p.start = t.Truncate(p.step)
 	p.end = p.start + p.step
 }
 
@@ -78,7 +80,8 @@ func (r *Recorder) Chart(start, end time.Duration, partsAt func(time.Duration) P
 
 func (p *intervalPeak) raise(parts Parts) {
 	if seconds := parts.Total(); seconds > p.seconds {
-		p.seconds, p.parts = seconds, append(p.parts[:0], parts...)
+		p.seconds = seconds
+		p.parts = append(p.parts[:0], parts...)
 	}
 }
 
@@ -88,7 +91,8 @@ func (p *intervalPeaks) double() {
 			p.peaks[i/2] = peak
 		}
 	}
-	p.step, p.peaks = 2*p.step, p.peaks[:(len(p.peaks)+1)/2]
+	p.step = 2 * p.step
+	p.peaks = p.peaks[:(len(p.peaks)+1)/2]
 }
 
 // Timeline returns the longest wait of each interval, or nil if nothing has been recorded.
@@ -103,7 +107,8 @@ func (r *Recorder) Timeline() *Timeline {
 			reason := part.Event.Reason()
 			s := slices.IndexFunc(t.Series, func(s ReasonSeries) bool { return s.Reason == reason })
 			if s < 0 {
-				s, t.Series = len(t.Series), append(t.Series, ReasonSeries{reason, make([]float64, len(p.peaks))})
+				s = len(t.Series)
+				t.Series = append(t.Series, ReasonSeries{reason, make([]float64, len(p.peaks))})
 			}
 			t.Series[s].Seconds[i] += part.Seconds
 		}

@@ -153,17 +153,21 @@ const MinUserShare = 0.05
 // that it has used. The largest is listed even with less than MinUserShare. The sums of the other small producers and
 // groups come last.
 func RankUsers(resource Reason, amounts []User) (users []User) {
-	total, largest := 0.0, 0.0
+	total := 0.0
+	largest := 0.0
 	for i := range amounts {
-		total, largest = total+amounts[i].Share, max(largest, amounts[i].Share)
+		total += amounts[i].Share
+		largest = max(largest, amounts[i].Share)
 	}
 	sums := []User{{Resource: resource, Kind: ProducerTraffic}, {Resource: resource, Kind: GroupTraffic}}
 	for _, u := range amounts {
 		if u.Share > 0 && (u.Share >= MinUserShare*total || u.Share == largest && len(users) == 0) {
-			u.Resource, u.Share = resource, u.Share/total
+			u.Resource = resource
+			u.Share = u.Share / total
 			users = append(users, u)
 		} else if i := slices.IndexFunc(sums, func(sum User) bool { return sum.Kind == u.Kind }); i >= 0 && u.Share > 0 {
-			sums[i].Share, sums[i].Count = sums[i].Share+u.Share/total, sums[i].Count+1
+			sums[i].Share += u.Share / total
+			sums[i].Count++
 		}
 	}
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(b.Share, a.Share) })
@@ -245,7 +249,8 @@ func Requests(spec *scenario.Spec, metric string) (all []Request) {
 	add := func(labelled string, statistic Statistic) {
 		r, found := indexOf[labelled]
 		if !found {
-			r, all = len(all), append(all, Request{Metric: labelled})
+			r = len(all)
+			all = append(all, Request{Metric: labelled})
 			indexOf[labelled] = r
 		}
 		if !slices.Contains(all[r].Statistics, statistic) {

@@ -33,7 +33,8 @@ func (c *Counts) Add(more Count) {
 	}
 	for i := range *c {
 		if x := &(*c)[i]; x.Way == more.Way && x.Where == more.Where {
-			x.Records, x.First = x.Records+more.Records, min(x.First, more.First)
+			x.Records += more.Records
+			x.First = min(x.First, more.First)
 			return
 		}
 	}
@@ -67,7 +68,9 @@ func (c Counts) ScaledTo(records float64) (scaled Counts) {
 
 // RoundedTo is like ScaledTo, but its counts are whole numbers that add up exactly.
 func (c Counts) RoundedTo(records int64) (rounded Counts) {
-	total, sum, assigned := c.Total(), 0.0, 0.0
+	total := c.Total()
+	sum := 0.0
+	assigned := 0.0
 	for _, x := range c {
 		sum += x.Records
 		x.Records = math.Round(float64(records)*(sum/total)) - assigned

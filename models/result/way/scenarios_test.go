@@ -80,7 +80,8 @@ func TestLargestWayIsThePlantedOne(t *testing.T) {
 func checkSums(t *testing.T, set *result.Set) {
 	t.Helper()
 	for i := range set.Metrics {
-		name, sum := set.Metrics[i].Name, 0.0
+		name := set.Metrics[i].Name
+		sum := 0.0
 		for _, w := range set.Ways(name) {
 			sum += w.Records
 			if w.Way == way.None || w.Run < 1 || w.At < 0 {

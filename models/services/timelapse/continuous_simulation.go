@@ -63,7 +63,9 @@ const (
 func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 	cs := &continuousSimulation{daySimulation: ds, requestStats: make([]requestOutcomeStats, len(ds.requestRateCurves)), startedCountByRequestSource: make([]float64, len(ds.requestRateCurves)), speedupForNewBacklog: 1}
 	cs.warmUp()
-	from, loadEnds, last := ds.now, sim.Time(ds.spec.Duration), sim.Time(ds.spec.Duration+ds.spec.Drain)
+	from := ds.now
+	loadEnds := sim.Time(ds.spec.Duration)
+	last := sim.Time(ds.spec.Duration + ds.spec.Drain)
 	for ds.now < loadEnds || ds.now < last && !cs.testbed.serviceRun.IsIdle() {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -82,10 +84,12 @@ func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 	}
 	work.Charge(ctx, work.Units(cs.testbed.engine.FiredCount()))
 	for caller := range cs.requestStats {
-		n, ended := ds.routedBetween(caller, from, ds.now), &cs.requestStats[caller]
+		n := ds.routedBetween(caller, from, ds.now)
+		ended := &cs.requestStats[caller]
 		if ds.now >= last && cs.startedCountByRequestSource[caller] > ended.total() {
 			open := n * (1 - ended.total()/cs.startedCountByRequestSource[caller])
-			ds.outcome.unfinishedCountByRequestSource[caller], n = open, n-open
+			ds.outcome.unfinishedCountByRequestSource[caller] = open
+			n -= open
 		}
 		ds.outcome.requestStats[caller].addScaled(ended, n, 0)
 	}
@@ -103,7 +107,8 @@ func (cs *continuousSimulation) warmUp() {
 		cs.testbed.runAtLoad(cs.meanArrivalRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
 		cs.testbed.resetCounters()
 	}
-	cs.speedupStages, cs.lastDisruptionAt = []speedupStage{{cs.testbed.now, cs.now, 1}}, cs.testbed.now
+	cs.speedupStages = []speedupStage{{cs.testbed.now, cs.now, 1}}
+	cs.lastDisruptionAt = cs.testbed.now
 }
 
 // applyFaultsActiveAt starts and ends faults on the testbed so that they match those active at the given
@@ -148,7 +153,9 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	if loadEnds := sim.Time(cs.spec.Duration); cs.now < loadEnds {
 		x.To = min(x.To, loadEnds)
 	}
-	load, took, answered := cs.meanArrivalRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), cs.answeredRequestCount()
+	load := cs.meanArrivalRates(x.From, x.To)
+	took := x.To.Sub(x.From) / time.Duration(speedup)
+	answered := cs.answeredRequestCount()
 	x.BusyThreadSecondsByService = cs.testbed.runAtLoad(load, took)
 	x.AnsweredRequests = (cs.answeredRequestCount() - answered) * cs.scaleFactor
 	for i := range x.BusyThreadSecondsByService {
@@ -163,10 +170,13 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 		cs.outcome.threadSecondsByRoute[route] += float64(seconds * float64(speedup) * cs.scaleFactor)
 	}
 	cs.validateUntil(x.To, nil)
-	x.WrongResults, cs.wrongResultsCorrection = max(0, cs.countBadResults(x.From, x.To, nil)+cs.wrongResultsCorrection), 0
+	x.WrongResults = max(0, cs.countBadResults(x.From, x.To, nil)+cs.wrongResultsCorrection)
+	cs.wrongResultsCorrection = 0
 	cs.arrivalsInCurrentStage += sum(load)*took.Seconds()/cs.scaleFactor + cs.testbed.polledBacklogRecords
 	cs.testbed.resetCounters()
-	cs.outcome.Intervals, cs.outcome.PublishRatesMayDifferFromBaseline, cs.now = append(cs.outcome.Intervals, x), true, x.To
+	cs.outcome.Intervals = append(cs.outcome.Intervals, x)
+	cs.outcome.PublishRatesMayDifferFromBaseline = true
+	cs.now = x.To
 	cs.recordBacklogs(&x)
 	cs.adjustSpeedup(speedup)
 }
@@ -203,7 +213,8 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 // outcome there. Each new backlog lowers it less, because a service at its limit builds up backlogs
 // repeatedly.
 func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
-	was, hadSettled := cs.hasBacklog, cs.testbed.now.Sub(cs.lastDisruptionAt) >= cs.settleTime
+	was := cs.hasBacklog
+	hadSettled := cs.testbed.now.Sub(cs.lastDisruptionAt) >= cs.settleTime
 	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool { return x.From <= cs.now && cs.now < x.ResumeAt })
 	cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed)
 	if cs.hasBacklog || isStalled {
@@ -214,7 +225,8 @@ func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
 	switch {
 	case cs.hasBacklog && !was && hadSettled && speedup > cs.speedupForNewBacklog:
 		cs.startSpeedupStage(cs.speedupForNewBacklog)
-		cs.speedupForNewBacklog, cs.speedupHalvingCount = 2*cs.speedupForNewBacklog, 0
+		cs.speedupForNewBacklog = 2 * cs.speedupForNewBacklog
+		cs.speedupHalvingCount = 0
 	case cs.hasBacklog && wasDeep && !cs.backlogFarExceedsTimeouts && speedup > 1 && cs.speedupHalvingCount < maxSpeedupHalvings:
 		cs.speedupHalvingCount++
 		cs.changeSpeedupAndScaleBacklogs(speedup/2, cs.testbed.serviceRun.DoubleAbandonedBacklog)
@@ -261,7 +273,8 @@ func (cs *continuousSimulation) changeSpeedupAndScaleBacklogs(speedup int64, cha
 
 // startSpeedupStage makes one simulated second represent speedup seconds of the day from now on.
 func (cs *continuousSimulation) startSpeedupStage(speedup int64) {
-	cs.speedupStages, cs.arrivalsInCurrentStage = append(cs.speedupStages, speedupStage{cs.testbed.now, cs.now, speedup}), 0
+	cs.speedupStages = append(cs.speedupStages, speedupStage{cs.testbed.now, cs.now, speedup})
+	cs.arrivalsInCurrentStage = 0
 	cs.testbed.speedup = float64(speedup)
 }
 
@@ -304,7 +317,8 @@ func (cs *continuousSimulation) onRequestEnd(now, since sim.Time, caller int, ou
 // and whether publishing succeeds.
 func (cs *continuousSimulation) drawPublishOutcome(now sim.Time, service int) (time.Duration, PublishDelay, bool) {
 	speedup, day := cs.toDayTime(now)
-	ackLatency, draw := pickRandom(cs.AckLatenciesByService[service], &cs.testbed.random), cs.testbed.random.Float64()
+	ackLatency := pickRandom(cs.AckLatenciesByService[service], &cs.testbed.random)
+	draw := cs.testbed.random.Float64()
 	for i := range cs.ProduceStalls {
 		x := &cs.ProduceStalls[i]
 		if x.ServiceIndex != service || day < x.From || day >= x.Until {

@@ -264,7 +264,8 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 	x.WrongResults = ds.countBadResults(x.From, x.To, s)
 	at := slices.IndexFunc(ds.requestCountsBySteadyState, func(r steadyStateRequestCounts) bool { return r.steadyState == s })
 	if at < 0 {
-		at, ds.requestCountsBySteadyState = len(ds.requestCountsBySteadyState), append(ds.requestCountsBySteadyState, steadyStateRequestCounts{s, make([]float64, len(ds.requestRateCurves)), x.From})
+		at = len(ds.requestCountsBySteadyState)
+		ds.requestCountsBySteadyState = append(ds.requestCountsBySteadyState, steadyStateRequestCounts{s, make([]float64, len(ds.requestRateCurves)), x.From})
 	}
 	for caller := range ds.requestRateCurves {
 		n := ds.routedBetween(caller, x.From, x.To)
@@ -281,10 +282,12 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 			records = s.publishedRecordsPerCall[i] * ds.totalCallsBetween(i, x.From, x.To)
 			ds.outcome.PublishRatesMayDifferFromBaseline = ds.outcome.PublishRatesMayDifferFromBaseline || s.publishedRecordsPerCall[i] != 1
 		}
-		x.BusyThreadSecondsByService, x.PublishedRecordsByService = append(x.BusyThreadSecondsByService, s.threadSecondsPerArrival[i]*arrivals), append(x.PublishedRecordsByService, records)
+		x.BusyThreadSecondsByService = append(x.BusyThreadSecondsByService, s.threadSecondsPerArrival[i]*arrivals)
+		x.PublishedRecordsByService = append(x.PublishedRecordsByService, records)
 		ds.outcome.totalSecondsToPublishByService[i] += s.meanSecondsToPublish[i] * records
 	}
-	ds.outcome.Intervals, ds.now = append(ds.outcome.Intervals, x), x.To
+	ds.outcome.Intervals = append(ds.outcome.Intervals, x)
+	ds.now = x.To
 }
 
 // A ProcessingTime holds the seconds that a consumer with a backlog needs per record, from time
@@ -315,12 +318,14 @@ func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 		if at >= sim.Time(d.spec.Duration+d.spec.Drain) {
 			break
 		}
-		s, x := d.loadAndFaultsBetween(at, min(firstAfter(d.intervalBoundaries, at), at.Add(d.spec.Duration)), peaks), ProcessingTime{From: at}
+		s := d.loadAndFaultsBetween(at, min(firstAfter(d.intervalBoundaries, at), at.Add(d.spec.Duration)), peaks)
+		x := ProcessingTime{From: at}
 		for _, query := range []struct {
 			members          int
 			secondsPerRecord *float64
 		}{{1, &x.SecondsPerRecordAlone}, {d.maxCallingConsumersByGroup[group], &x.SecondsPerRecordAllBacklogged}} {
-			s.backloggedGroupIndex, s.backloggedConsumers = group, query.members
+			s.backloggedGroupIndex = group
+			s.backloggedConsumers = query.members
 			steady, err := d.CachedSteadyState(s)
 			if err != nil {
 				return nil, err

@@ -26,7 +26,8 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 		t.Fatal(problems)
 	}
 	const capacity = 3200
-	p, cache := NewModel(spec), map[string]*SteadyState{}
+	p := NewModel(spec)
+	cache := map[string]*SteadyState{}
 	day := DayInput{Model: p, CachedSteadyState: func(s *LoadState) (*SteadyState, error) {
 		if cache[s.CacheKey(nil)] == nil {
 			cache[s.CacheKey(nil)] = p.SimulateSteadyState(s, nil)
@@ -37,7 +38,8 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 	if err != nil {
 		t.Fatal(err)
 	}
-	backlog, want := 0.0, 0.0
+	backlog := 0.0
+	want := 0.0
 	for at := sim.Time(0); at < sim.Time(spec.Duration); at = at.Add(time.Second) {
 		arrivals := p.RequestsBetween(0, at, at.Add(time.Second))
 		backlog = max(0, backlog+arrivals-capacity)

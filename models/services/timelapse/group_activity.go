@@ -70,7 +70,8 @@ func (tb *serviceTestbed) setActivity(group int, x GroupActivity) {
 	g.consumerCount, g.threadCount = tb.reducedGroupSize(group, x.Paced)
 	for i := g.consumerCount; i < before; i++ {
 		c := &tb.consumers[g.firstConsumer+i]
-		c.lag, c.polledRecords = 0, 0
+		c.lag = 0
+		c.polledRecords = 0
 	}
 	count, threads := tb.reducedGroupSize(group, x.Backlogged)
 	for len(g.backloggedConsumers) < count {
@@ -83,7 +84,8 @@ func (tb *serviceTestbed) setActivity(group int, x GroupActivity) {
 			c.backloggedThreads = threads
 			tb.processRecords(tb.now, i)
 		} else {
-			c.backloggedThreads, c.polledRecords = 0, 0
+			c.backloggedThreads = 0
+			c.polledRecords = 0
 		}
 	}
 }

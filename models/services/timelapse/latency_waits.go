@@ -62,7 +62,10 @@ func (all *latencyWaits) add(a answer, took time.Duration, requests float64) {
 	seconds := took.Seconds()
 	b := all.bucket(int(wait.BucketOf(max(seconds, shortest)) - wait.BucketOf(shortest)))
 	total := float64(requests * seconds)
-	b.Requests, b.Seconds, b.At, b.Service = b.Requests+requests, b.Seconds+total, a.at, int(a.Service)
+	b.Requests += requests
+	b.Seconds += total
+	b.At = a.at
+	b.Service = int(a.Service)
 	if a.Backoff > 0 {
 		b.BackoffSeconds += total * float64(a.Backoff) / float64(a.simulated)
 	}
@@ -81,7 +84,8 @@ func (all *latencyWaits) addScaled(other latencyWaits, factor float64, start sim
 		}
 		b := all.bucket(i)
 		if o.Requests*factor > b.Requests {
-			b.At, b.Service = start+o.At, o.Service
+			b.At = start + o.At
+			b.Service = o.Service
 		}
 		b.Requests += float64(factor * o.Requests)
 		b.Seconds += float64(factor * o.Seconds)

@@ -36,14 +36,16 @@ func (tb *serviceTestbed) waitForQuota(now sim.Time, service int) (time.Duration
 		return 0, true
 	}
 	if q.busyUntil < now {
-		q.spentBurstSeconds, q.busyUntil = max(0, q.spentBurstSeconds-float64(now.Sub(q.busyUntil).Seconds()*tb.speedup)), now
+		q.spentBurstSeconds = max(0, q.spentBurstSeconds-float64(now.Sub(q.busyUntil).Seconds()*tb.speedup))
+		q.busyUntil = now
 	}
 	if q.busyUntil.Sub(now) > q.Timeout {
 		return q.Timeout, false
 	}
 	cost := tb.scaleFactor / q.RecordsPerSecond
 	free := min(cost, (q.BurstSeconds-q.spentBurstSeconds)/tb.speedup)
-	q.spentBurstSeconds, q.busyUntil = q.spentBurstSeconds+float64(free*tb.speedup), q.busyUntil.Add(time.Duration((cost-free)*float64(time.Second)))
+	q.spentBurstSeconds += float64(free * tb.speedup)
+	q.busyUntil = q.busyUntil.Add(time.Duration((cost - free) * float64(time.Second)))
 	return q.busyUntil.Sub(now), true
 }
 
@@ -81,7 +83,8 @@ func (d *DayInput) activeSlowdowns(at sim.Time) (all []*PublishSlowdown) {
 func (tb *serviceTestbed) setSlowdowns(active []*PublishSlowdown) {
 	for i := range tb.publishQueues {
 		q := &tb.publishQueues[i]
-		q.PublishLimit, q.addedLatencies = tb.publishLimits[i], nil
+		q.PublishLimit = tb.publishLimits[i]
+		q.addedLatencies = nil
 		for _, x := range active {
 			if x.ServiceIndex != i {
 				continue

@@ -59,7 +59,8 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 func (m *Model) IsScaledDown() bool { return m.scaleFactor > 1 }
 
 func (m *Model) reduceServicesAndBuffers() {
-	m.simulatedServices, m.simulatedRequests = slices.Clone(m.spec.Services), slices.Clone(m.spec.Requests)
+	m.simulatedServices = slices.Clone(m.spec.Services)
+	m.simulatedRequests = slices.Clone(m.spec.Requests)
 	var separate [][2]int
 	for i := range m.spec.Faults {
 		f := &m.spec.Faults[i]
@@ -70,7 +71,8 @@ func (m *Model) reduceServicesAndBuffers() {
 	m.reductionKey = fmt.Sprint(m.scaleFactor, separate)
 	for i := range m.simulatedServices {
 		r := services.NewReduction(&m.spec.Services[i], m.scaleFactor, func(n int) bool { return slices.Contains(separate, [2]int{i, n}) })
-		m.reductions, m.simulatedServices[i].Instances = append(m.reductions, r), r.InstanceCount()
+		m.reductions = append(m.reductions, r)
+		m.simulatedServices[i].Instances = r.InstanceCount()
 	}
 	for i := range m.simulatedRequests {
 		if q := &m.simulatedRequests[i]; q.Buffer != scenario.Unbounded {

@@ -31,7 +31,8 @@ func (ds *daySimulation) startRollouts() {
 		return
 	}
 	m := *ds.Model
-	m.validators, ds.results = make([]*services.Validator, len(m.spec.Requests)), make([]sourceResults, len(m.spec.Requests))
+	m.validators = make([]*services.Validator, len(m.spec.Requests))
+	ds.results = make([]sourceResults, len(m.spec.Requests))
 	for i := range m.spec.Requests {
 		if q := &m.spec.Requests[i]; q.Rollout != nil {
 			m.validators[i] = services.NewValidator(q, ds.Seed)
@@ -87,7 +88,8 @@ func (ds *daySimulation) validateUntil(to sim.Time, s *SteadyState) {
 		if r.Path != services.ShadowPath {
 			continue
 		}
-		v, x := ds.validators[r.Source], &ds.results[r.Source]
+		v := ds.validators[r.Source]
+		x := &ds.results[r.Source]
 		from := x.validatedUntil
 		if !v.IsWatching() || to <= from {
 			continue
@@ -97,7 +99,8 @@ func (ds *daySimulation) validateUntil(to sim.Time, s *SteadyState) {
 		for ; x.gapToNextMismatch < expected && v.IsWatching(); x.gapToNextMismatch += v.Random.Exp() {
 			v.AddMismatches(from.Sub(0)+1+time.Duration(x.gapToNextMismatch/expected*float64(to-from-1)), 1)
 		}
-		x.gapToNextMismatch, x.validatedUntil = x.gapToNextMismatch-expected, to
+		x.gapToNextMismatch -= expected
+		x.validatedUntil = to
 		ds.scheduleRollback(v)
 	}
 }
@@ -129,7 +132,8 @@ func (ds *daySimulation) countBadResults(from, to sim.Time, s *SteadyState) (wro
 // number of wrong results that reach users.
 func (ds *daySimulation) addBadResults(route int, at sim.Time, answered, unanswered float64) float64 {
 	r := &ds.routes[route]
-	x, wrong := &ds.results[r.Source], float64(answered*ds.wrongFraction(route, at))
+	x := &ds.results[r.Source]
+	wrong := float64(answered * ds.wrongFraction(route, at))
 	switch r.Path {
 	case services.OldPath:
 		x.wrongOnOldPath += wrong
@@ -163,7 +167,8 @@ func (ds *daySimulation) fillRolloutCounts(counts []services.RouteCounts) {
 		return
 	}
 	for route, r := range ds.routes {
-		x, c := &ds.results[r.Source], &counts[route]
+		x := &ds.results[r.Source]
+		c := &counts[route]
 		random := rng.New(rng.DeriveSeed(ds.Seed, uint64(r.Path)), "requests/"+ds.spec.Requests[r.Source].Name, "wrong results")
 		switch r.Path {
 		case services.OldPath:

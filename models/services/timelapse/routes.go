@@ -25,7 +25,8 @@ func (m *Model) routeFraction(route int, at sim.Time) float64 {
 // peakRouteFraction returns the highest planned fraction of a route.
 func (m *Model) peakRouteFraction(route int) float64 {
 	r := &m.routes[route]
-	peak, plan := m.routeFraction(route, 0), m.spec.Requests[r.Source].Rollout
+	peak := m.routeFraction(route, 0)
+	plan := m.spec.Requests[r.Source].Rollout
 	if plan == nil || r.Path == services.OldPath { // A rollback returns all requests to the old path.
 		return 1
 	}

@@ -112,7 +112,9 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	if s.backloggedConsumers > 0 {
 		members[s.backloggedGroupIndex] = s.backloggedConsumers
 	}
-	isCounting, seed := false, rng.New(m.spec.Seed, "services", s.CacheKey(nil)) // Derive the seed from the load and faults, so that each load level gets independent draws.
+	// Derive the seed from the load and faults, so that each load level gets independent draws.
+	isCounting := false
+	seed := rng.New(m.spec.Seed, "services", s.CacheKey(nil))
 	var tb *serviceTestbed
 	tb = m.newTestbed(members, seed.Uint64(), func(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count) {
 		if isCounting {
@@ -137,8 +139,10 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	}
 	tb.runAtLoad(s.requestAndRecordRates, warmupTicks*m.tickInterval)
 	tb.resetCounters()
-	isCounting, out.threadSecondsPerArrival = true, make([]float64, len(tb.busyThreadSeconds))
-	queued, ticks := make([]int, len(tb.consecutiveQueuedTicksByInstance)), 0
+	isCounting = true
+	out.threadSecondsPerArrival = make([]float64, len(tb.busyThreadSeconds))
+	queued := make([]int, len(tb.consecutiveQueuedTicksByInstance))
+	ticks := 0
 	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor; ticks++ {
 		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
@@ -173,21 +177,24 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 			share = 1
 		}
 		out.threadSecondsPerArrival[i] /= max(1, arrivals)
-		out.publishedRecordsPerCall, out.meanSecondsToPublish = append(out.publishedRecordsPerCall, share), append(out.meanSecondsToPublish, tb.totalSecondsToPublishByService[i]/max(1, tb.publishedRecordsByService[i]))
+		out.publishedRecordsPerCall = append(out.publishedRecordsPerCall, share)
+		out.meanSecondsToPublish = append(out.meanSecondsToPublish, tb.totalSecondsToPublishByService[i]/max(1, tb.publishedRecordsByService[i]))
 	}
 }
 
 // measureSecondsPerRecord returns the seconds that a consumer with a backlog needs per record.
 func (m *Model) measureSecondsPerRecord(tb *serviceTestbed, s *LoadState) float64 {
 	const polls = 5 // minimum polls to measure per consumer; threads go idle only at the end of a poll
-	g, spec := &tb.groups[s.backloggedGroupIndex], &m.spec.Groups[s.backloggedGroupIndex]
+	g := &tb.groups[s.backloggedGroupIndex]
+	spec := &m.spec.Groups[s.backloggedGroupIndex]
 	poll := float64(g.consumerCount * recordsPerPoll(spec))
 	for i := range tb.publishQueues { // Measure the sustained rate, without the initial burst that a quota allows.
 		tb.publishQueues[i].BurstSeconds = 0
 	}
 	tb.giveUnlimitedBacklog(s.backloggedGroupIndex)
 	tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
-	from, ticks := g.processedRecords, 0
+	from := g.processedRecords
+	ticks := 0
 	for ; ticks < maxTicksPerSteadyState/minTicksToDetectBacklog && g.processedRecords-from < max(polls*poll, targetArrivalsPerSteadyState/minTicksToDetectBacklog); ticks++ {
 		tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	}

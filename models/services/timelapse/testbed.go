@@ -86,11 +86,14 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 	for _, l := range m.publishLimits {
 		tb.publishQueues = append(tb.publishQueues, publishQueue{PublishLimit: l})
 	}
-	calls, skipsRetries := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
+	calls := make([][]int, len(spec.Groups))
+	skipsRetries := make([]bool, len(spec.Groups))
 	for g := range spec.Groups {
-		calls[g], skipsRetries[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
+		calls[g] = spec.Groups[g].Processing.Calls
+		skipsRetries[g] = !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 		count, threads := m.reducedGroupSize(g, members[g])
-		tb.arrivalSources, tb.groups = append(tb.arrivalSources, arrivalSource{}), append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads})
+		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{})
+		tb.groups = append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads})
 		for range count {
 			tb.consumers = append(tb.consumers, consumer{group: g})
 		}
@@ -140,7 +143,8 @@ func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
 	}
 	busy := make([]float64, len(tb.busyThreadSeconds))
 	for i, s := range tb.serviceRun.ThreadUsage(tb.now) {
-		busy[i], tb.busyThreadSeconds[i] = (s.BusyThreadSeconds-tb.busyThreadSeconds[i])*tb.scaleFactor, s.BusyThreadSeconds
+		busy[i] = (s.BusyThreadSeconds - tb.busyThreadSeconds[i]) * tb.scaleFactor
+		tb.busyThreadSeconds[i] = s.BusyThreadSeconds
 	}
 	return busy
 }

@@ -56,7 +56,9 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
-	base.Faults, base.Warnings = nil, nil // Remove randomly occurring faults too, so that the simulated healthy days have none.
+	// Remove randomly occurring faults too, so that the simulated healthy days have none.
+	base.Faults = nil
+	base.Warnings = nil
 	d := &Drill{Options: options, userSpec: spec, faultFreeSpec: base, modelName: modelname.Flow}
 	if _, err := models.ChooseModel(base, modelname.Flow); err != nil {
 		d.modelName = modelname.Batch
@@ -91,7 +93,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 // runParallel calls do for 0..n−1 on all cores and reports progress. It returns the error with the
 // lowest index.
 func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
-	errs, done := make([]error, n), 0
+	errs := make([]error, n)
+	done := 0
 	var mu sync.Mutex
 	parallel.For(n, func(i int) {
 		errs[i] = do(i)
@@ -139,7 +142,8 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 			spec.Faults = []scenario.Fault{{At: f.startsAt, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
 			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) { return d.faultFreeBaseline.scrapedRuns[n], nil }
 		}
-		run.Spec, run.ScrapeCount = &spec, min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
+		run.Spec = &spec
+		run.ScrapeCount = min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
 	}
 	for _, name := range result.LostRecordMetricNames() {
 		if m, found := set.Metric(name); found && m.Mean > 0 {

@@ -24,7 +24,8 @@ import (
 func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 	t.Parallel()
 	const rows, inTime = 40, 19
-	day, failure := slices.Repeat([]float64{100}, 100), make([]float64, rows)
+	day := slices.Repeat([]float64{100}, 100)
+	failure := make([]float64, rows)
 	copy(day[50:], []float64{5000, 5000, 5000, 5000})
 	for k := range failure {
 		failure[k] = 1000 * float64(k)

@@ -56,7 +56,8 @@ func (d *Drill) planFailures() {
 			return
 		}
 		for i := range f.spec.Faults {
-			f.spec.Faults[i].At, f.spec.Faults[i].Topic = at, -1
+			f.spec.Faults[i].At = at
+			f.spec.Faults[i].Topic = -1
 		}
 		f.isPermanent = f.spec.Faults[0].Duration == scenario.Forever
 		d.failures = append(d.failures, &f)
@@ -97,11 +98,14 @@ func (d *Drill) planUserDefinedFailures() {
 	faults := slices.DeleteFunc(slices.Clone(d.userSpec.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.userSpec.Duration })
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	for len(faults) > 0 && len(d.failures) < maxUserDefinedFailures && d.userSpec.Duration <= daysPerWeek*day {
-		spec, n := *d.userSpec, 1
+		spec := *d.userSpec
+		n := 1
 		for n < len(faults) && faults[n].At < faults[0].At+d.DetectionDeadline {
 			n++
 		}
-		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.RunsPerFailure, max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
+		spec.Faults = faults[:n:n]
+		spec.Replications = d.RunsPerFailure
+		spec.Duration = max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
 		f := &failure{name: "the scenario's fault (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
 		if n > 1 {
 			f.name += fmt.Sprintf(", and %d more", n-1)
@@ -110,7 +114,8 @@ func (d *Drill) planUserDefinedFailures() {
 		f.isPermanent = slices.ContainsFunc(spec.Faults, func(x scenario.Fault) bool {
 			return x.Kind.AffectsServers() && x.Kind.Traits().StopsTarget && x.Duration >= d.DetectionDeadline
 		})
-		d.failures, faults = append(d.failures, f), faults[n:]
+		d.failures = append(d.failures, f)
+		faults = faults[n:]
 	}
 	if len(faults) > 0 {
 		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week", format.Count(len(faults), "fault"), maxUserDefinedFailures))

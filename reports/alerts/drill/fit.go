@@ -33,7 +33,8 @@ func (s *ruleTemplate) computeSustainedPeaks(values []float64, from, to, length 
 			severity[k] = v
 		}
 	}
-	p, windowMin := make(sustainedPeaks, length), slices.Clone(severity)
+	p := make(sustainedPeaks, length)
+	windowMin := slices.Clone(severity)
 	for i := range p {
 		for k := max(from, i); k < len(severity); k++ {
 			windowMin[k] = min(windowMin[k], severity[k-i])
@@ -63,7 +64,8 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 	var all []*fittedRule
 	var expressions []string
 	for _, s := range d.ruleTemplates() {
-		all, expressions = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDayCount), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))}), append(expressions, s.expr)
+		all = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDayCount), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))})
+		expressions = append(expressions, s.expr)
 	}
 	length := int(d.observationPeriod() / d.faultFreeSpec.Scrape.EffectiveInterval())
 	if err := d.forEachHealthyDay(ctx, "thresholds", 0, func(day int, run *scrape.Run) error {
@@ -154,7 +156,8 @@ const sufficientPeakToThresholdRatio = 4
 // false alarms.
 func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlineScrapes int) {
 	var best []int
-	mostDetected, bestGap := -1, 0.0
+	mostDetected := -1
+	bestGap := 0.0
 	for forScrapes := range x.peaksByHealthyDay[0] {
 		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) || forScrapes >= max(deadlineScrapes, 1) && len(best) > 0 {
 			continue
@@ -162,7 +165,9 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 		detected, gap := x.countDetectedFailureRuns(targets, forScrapes)
 		gap = min(gap, sufficientPeakToThresholdRatio)
 		if detected > mostDetected || detected == mostDetected && gap > bestGap {
-			best, mostDetected, bestGap = nil, detected, gap
+			best = nil
+			mostDetected = detected
+			bestGap = gap
 		}
 		if detected == mostDetected && gap == bestGap {
 			best = append(best, forScrapes)
@@ -184,10 +189,12 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 // lowest threshold without false alarms. gap is the lowest peak among the detected runs, divided by
 // that threshold.
 func (x *fittedRule) countDetectedFailureRuns(targets []failureRun, forScrapes int) (detected int, gap float64) {
-	threshold, gap := x.minThresholdWithoutFalseAlarms(forScrapes), math.Inf(1)
+	threshold := x.minThresholdWithoutFalseAlarms(forScrapes)
+	gap = math.Inf(1)
 	for _, t := range targets {
 		if level := x.peaksByFailureRun[t.failureIndex][t.runIndex][forScrapes]; level > threshold {
-			detected, gap = detected+1, min(gap, level/threshold)
+			detected++
+			gap = min(gap, level/threshold)
 		}
 	}
 	return detected, gap

@@ -65,8 +65,13 @@ func (d *Drill) defaultHealthyDays() int {
 // the caller may modify.
 func (d *Drill) cloneFaultFreeSpec(duration time.Duration) *scenario.Spec {
 	spec := *d.faultFreeSpec
-	spec.Duration, spec.Drain, spec.Warmup, spec.Replications = duration, time.Minute, min(spec.Warmup, 30*time.Second), 1
-	spec.Producers, spec.Requests, spec.Groups = slices.Clone(spec.Producers), slices.Clone(spec.Requests), slices.Clone(spec.Groups)
+	spec.Duration = duration
+	spec.Drain = time.Minute
+	spec.Warmup = min(spec.Warmup, 30*time.Second)
+	spec.Replications = 1
+	spec.Producers = slices.Clone(spec.Producers)
+	spec.Requests = slices.Clone(spec.Requests)
+	spec.Groups = slices.Clone(spec.Groups)
 	return &spec
 }
 
@@ -113,11 +118,13 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 	}
 	random := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
 	for _, c := range allRateCurves(spec) {
-		noisy, noise := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}, random.Norm()
+		noisy := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}
+		noise := random.Norm()
 		for i, level := range d.recordRatesOverDay(c) {
 			noise = loadNoiseAutocorrelation*noise + math.Sqrt(1-loadNoiseAutocorrelation*loadNoiseAutocorrelation)*random.Norm()
 			rate := level * unit.Rate(max(0, 1+relativeLoadStdDev*noise))
-			noisy.Points, noisy.Peak = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadChangeInterval, Rate: rate}), max(noisy.Peak, level)
+			noisy.Points = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadChangeInterval, Rate: rate})
+			noisy.Peak = max(noisy.Peak, level)
 		}
 		*c = noisy
 	}
@@ -151,11 +158,13 @@ func (d *Drill) rollingRestartFault(target scenario.Target, at time.Duration) sc
 	f := scenario.Fault{At: at, Kind: scenario.RollingRestart, Target: target, Duration: brokerDowntime, Pause: delayBetweenBrokerRestarts, Topic: -1}
 	isGroup := target.Kind == scenario.TargetGroupMember
 	if isGroup {
-		f.Duration, f.Pause = consumerDowntime, delayBetweenConsumerRestarts
+		f.Duration = consumerDowntime
+		f.Pause = delayBetweenConsumerRestarts
 	}
 	for _, userFault := range d.userSpec.Faults {
 		if userFault.Kind == f.Kind && userFault.Process == nil && (userFault.Target.Kind == scenario.TargetGroupMember) == isGroup && userFault.Target.Group == target.Group {
-			f.Duration, f.Pause = userFault.Duration, userFault.Pause
+			f.Duration = userFault.Duration
+			f.Pause = userFault.Pause
 		}
 	}
 	return f
@@ -163,7 +172,8 @@ func (d *Drill) rollingRestartFault(target scenario.Target, at time.Duration) sc
 
 // consumerDeploymentFaults returns the faults that restart all members of a group, as a deployment does.
 func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration) (all []scenario.Fault) {
-	g, f := &d.faultFreeSpec.Groups[group.Group], d.rollingRestartFault(group, at)
+	g := &d.faultFreeSpec.Groups[group.Group]
+	f := d.rollingRestartFault(group, at)
 	if g.InitialPodCount() <= maxPodsForOneByOneRestart || g.Autoscaler != nil {
 		return []scenario.Fault{f}
 	}

@@ -166,7 +166,8 @@ func (d *Drill) consumerGroupRuleTemplates(g int) []ruleTemplate {
 	scope := append(d.clusterLabels(group.Cluster), label)
 	// A group that keeps up still lags by the records produced since its last commit. Scrapes that
 	// are in phase with the commits show only part of that lag.
-	uncommitted, partitions := 0.0, 0
+	uncommitted := 0.0
+	partitions := 0
 	for _, t := range group.Topics {
 		uncommitted += minThresholdFactor * offeredRecordsPerSecond(d.faultFreeBaseline.spec, t) * group.Config.AutoCommitInterval.Seconds()
 		partitions += d.faultFreeSpec.Topics[t].Partitions

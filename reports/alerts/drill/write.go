@@ -48,10 +48,12 @@ func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, er
 // yamlComment wraps a paragraph into YAML comment lines.
 func yamlComment(text string) string {
 	const width = 100
-	out, line := "", "#"
+	out := ""
+	line := "#"
 	for word := range strings.FieldsSeq(text) {
 		if len(line)+1+len(word) > width {
-			out, line = out+line+"\n", "#"
+			out = out + line + "\n"
+			line = "#"
 		}
 		line += " " + word
 	}
@@ -77,7 +79,8 @@ func (s *ruleTemplate) scopeWords() (words []string) {
 func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 	var b strings.Builder
 	b.WriteString("groups:\n")
-	step, group := d.faultFreeSpec.Scrape.EffectiveInterval(), ""
+	step := d.faultFreeSpec.Scrape.EffectiveInterval()
+	group := ""
 	for _, x := range all {
 		if x.forDurationInScrapes < 0 {
 			continue
@@ -156,10 +159,12 @@ func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) 
 // describeFalseAlarmsNeededToDetect describes how many false alarms it would take to detect a
 // failure in all of its runs. It reports on the rule that would have the fewest.
 func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
-	fewest, sentence := d.HealthyDayCount+1, "it does not reliably show in any metric when scrapes are "+format.Duration(d.faultFreeSpec.Scrape.EffectiveInterval())+" apart"
+	fewest := d.HealthyDayCount + 1
+	sentence := "it does not reliably show in any metric when scrapes are " + format.Duration(d.faultFreeSpec.Scrape.EffectiveInterval()) + " apart"
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
-			level, noisy := math.Inf(1), 0
+			level := math.Inf(1)
+			noisy := 0
 			for _, p := range x.peaksByFailureRun[failure] {
 				level = min(level, p[forScrapes])
 			}
@@ -169,7 +174,8 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 				}
 			}
 			if level > x.minThreshold && noisy < fewest {
-				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deployment or a GC pause, so a %s rule that detects it would fire, or nearly fire, on %d of %s",
+				fewest = noisy
+				sentence = fmt.Sprintf("it looks like a restart, a deployment or a GC pause, so a %s rule that detects it would fire, or nearly fire, on %d of %s",
 					x.name, noisy, format.Count(d.HealthyDayCount, "healthy day"))
 			}
 		}

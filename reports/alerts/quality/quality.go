@@ -75,7 +75,8 @@ func (q *Quality) AddHealthyDays(healthy []result.Alert, seconds float64) {
 
 // AddFailure adds a failure and the alerts that it triggered.
 func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
-	named, indexByName := result.MergeAlertsByName(alerts), map[string]int{}
+	named := result.MergeAlertsByName(alerts)
+	indexByName := map[string]int{}
 	for i := range named {
 		indexByName[named[i].Rule] = i
 	}
@@ -85,7 +86,8 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 		r := &q.Rules[i]
 		detection := Detection{Rule: r.Name, TimeToFire: result.SummarizeAlertDelays(nil)}
 		if at, ok := indexByName[r.Name]; ok && !r.LacksSeries {
-			detection.FiredRunCount, detection.TimeToFire = named[at].RunsWithFaultDetected(), named[at].After
+			detection.FiredRunCount = named[at].RunsWithFaultDetected()
+			detection.TimeToFire = named[at].After
 			result.KeepEarliestTimes(first, named[at].Times)
 		}
 		if detection.FiredRunCount > best.FiredRunCount || detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50 {
@@ -110,7 +112,8 @@ func (q *Quality) FindRedundantRules() {
 				a, b := &f.DetectionsByRule[i], &f.DetectionsByRule[k]
 				return a.FiredRunCount != b.FiredRunCount || math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
 			}) {
-				redundant, taken[k] = append(redundant, q.Rules[k].Name), true
+				redundant = append(redundant, q.Rules[k].Name)
+				taken[k] = true
 			}
 		}
 		if len(redundant) > 1 {

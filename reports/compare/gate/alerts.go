@@ -39,15 +39,18 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 			format.SignificantQuantity(float64(was.After.P50), "s", 3), was.RunsWithFaultDetected(), format.Count(was.Faulted, "run"))}
 		switch i, found := byRule[was.Rule]; {
 		case !found:
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" no longer has a rule"
+			f.Severity = SeverityFailure
+			f.Message = "the alert " + was.Rule + " no longer has a rule"
 		case now[i].Blind && in.ComparisonScope == ScopePerTopic: // Do not fail the check, because the rule's time series may have moved to another scenario.
 			f.Message = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: no series matches "+now[i].DescribeUnmatchedSelectors()
+			f.Severity = SeverityFailure
+			f.Message = "the alert " + was.Rule + " is silenced: no series matches " + now[i].DescribeUnmatchedSelectors()
 		case now[i].RunsWithFaultDetected() > 0:
 			continue
 		case in.Baseline.Spec.EqualIgnoringAlerts(in.Current.Spec):
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: the same fault no longer triggers it"
+			f.Severity = SeverityFailure
+			f.Message = "the alert " + was.Rule + " is silenced: the same fault no longer triggers it"
 		default:
 			f.Message = "the alert " + was.Rule + " no longer fires"
 		}

@@ -16,7 +16,8 @@ func (s StoredScenario) EntryWithDetectedClients(current, undetected *scenario.S
 		e.Files = current.Files // They also have the settings under the library's own names.
 		return &e
 	}
-	stored, assumed := librariesOf(s.Spec), librariesOf(undetected)
+	stored := librariesOf(s.Spec)
+	assumed := librariesOf(undetected)
 	for i, detected := range librariesOf(current) {
 		if detected == assumed[i] || !slices.Contains(stored, assumed[i]) {
 			continue

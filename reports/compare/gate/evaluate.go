@@ -53,7 +53,9 @@ const regressionTolerancePercent = 5
 // Evaluate checks one simulated scenario against its objectives and its baseline.
 func Evaluate(in *Input) (ScenarioReport, error) {
 	c := EvaluateWithoutRuns(in)
-	c.RunCount, c.IsNew, c.TotalObjectiveCount = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
+	c.RunCount = in.Current.Set.Replications
+	c.IsNew = in.Baseline == nil
+	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
 	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0 // A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
 	c.Coverage = in.Current.Set.Years.DescribeCoverage()
 	if in.ViolatedGuarantee != "" {
@@ -199,7 +201,8 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
-	before, after := in.Baseline.Set.WithOmittedCountsAsZero(), in.Current.Set.WithOmittedCountsAsZero()
+	before := in.Baseline.Set.WithOmittedCountsAsZero()
+	after := in.Current.Set.WithOmittedCountsAsZero()
 	comparison, err := compare.Compare(compare.Input{Set: before}, compare.Input{Set: after}, compare.Options{
 		SignificanceLevel: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
 	})

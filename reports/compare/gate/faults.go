@@ -29,7 +29,8 @@ func faultCoverageOf(spec *scenario.Spec, kind scenario.FaultKind) faultCoverage
 		if at >= spec.Duration {
 			return
 		}
-		e.scheduledFaultCount, e.lastFaultStart = e.scheduledFaultCount+1, max(e.lastFaultStart, at)
+		e.scheduledFaultCount++
+		e.lastFaultStart = max(e.lastFaultStart, at)
 		if at < spec.Warmup {
 			e.startedInWarmupCount++
 			if length <= spec.Warmup-at {

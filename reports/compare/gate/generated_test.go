@@ -193,7 +193,8 @@ func (p *testProject) renameAllEntitiesAndFiles() {
 		p.renameClients(t.consumerGroups)
 	})
 	for _, f := range p.files {
-		f.path, f.name = p.newName()+".yaml", p.newName()
+		f.path = p.newName() + ".yaml"
+		f.name = p.newName()
 	}
 }
 
@@ -247,13 +248,16 @@ func harmlessScenarioEdits() []projectEdit {
 		{"split a topic", func(p *testProject) {
 			f, t := p.pickTopic()
 			half := *t
-			half.name, half.producers, half.consumerGroups = p.newName(), p.splitClients(t.producers), p.splitClients(t.consumerGroups)
+			half.name = p.newName()
+			half.producers = p.splitClients(t.producers)
+			half.consumerGroups = p.splitClients(t.consumerGroups)
 			f.topics = append(f.topics, &half)
 		}},
 		{"split a file", (*testProject).moveTopicToNewFile},
 		{"split a file and rename everything", func(p *testProject) { p.moveTopicToNewFile(); p.renameAllEntitiesAndFiles() }},
 		{"merge files", func(p *testProject) {
-			p.files[0].topics, p.files = append(p.files[0].topics, p.files[1].topics...), p.files[:1]
+			p.files[0].topics = append(p.files[0].topics, p.files[1].topics...)
+			p.files = p.files[:1]
 		}},
 		{"add a producer", editOfRandomTopic(func(p *testProject, t *testTopic) {
 			t.producers = append(t.producers, &testClient{name: p.newName(), producerRateOrConsumerCount: 30, producerConfigOrCommitMode: safeProducerConfig, isNotInBaseline: true})
@@ -262,8 +266,12 @@ func harmlessScenarioEdits() []projectEdit {
 			t.consumerGroups = append(t.consumerGroups, &testClient{name: p.newName(), producerRateOrConsumerCount: 1, producerConfigOrCommitMode: "after_processing", autoOffsetReset: "latest", isNotInBaseline: true})
 		})},
 		{"add a weak topic", func(p *testProject) {
-			f, t := p.pickFile(), p.newTopic()
-			t.replicationFactor, t.minISR, t.retentionMS, t.isNotInBaseline = 1, 1, 60000, true
+			f := p.pickFile()
+			t := p.newTopic()
+			t.replicationFactor = 1
+			t.minISR = 1
+			t.retentionMS = 60000
+			t.isNotInBaseline = true
 			f.topics = append(f.topics, t)
 		}},
 		{"add a file", func(p *testProject) { p.addFile(p.newTopic()).isNotInBaseline = true }},
@@ -297,13 +305,16 @@ func guaranteeWeakeningEdits() []projectEdit {
 		{"split off a topic that no group reads", func(p *testProject) {
 			f, t := p.pickTopic()
 			half := *t
-			half.name, half.producers, half.consumerGroups = t.name+"-eu", p.splitClients(t.producers), nil
+			half.name = t.name + "-eu"
+			half.producers = p.splitClients(t.producers)
+			half.consumerGroups = nil
 			f.topics = append(f.topics, &half)
 		}},
 		{"a warm-up that hides a fault", func(p *testProject) { p.pickFile().warmupSeconds = 30 }},
 		{"a run that ends before a fault", func(p *testProject) {
 			f := p.pickFile()
-			f.durationSeconds, f.crashTimesSeconds = 30, f.crashTimesSeconds[:1]
+			f.durationSeconds = 30
+			f.crashTimesSeconds = f.crashTimesSeconds[:1]
 		}},
 		{"remove the faults", func(p *testProject) {
 			for _, f := range p.files {

@@ -26,7 +26,8 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 		return
 	}
 	all := findChangedLines(before, now)
-	old, lines := strings.Split(before.Text, "\n"), strings.Split(now.Text, "\n")
+	old := strings.Split(before.Text, "\n")
+	lines := strings.Split(now.Text, "\n")
 	for i := range c.Findings {
 		f := &c.Findings[i]
 		isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1])
@@ -34,7 +35,8 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 			continue
 		}
 		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return slices.Contains(f.settingNames, c.settingName) })
-		f.File, f.Line = all[max(matchIndex, 0)].file, all[max(matchIndex, 0)].lineNumber
+		f.File = all[max(matchIndex, 0)].file
+		f.Line = all[max(matchIndex, 0)].lineNumber
 	}
 }
 
@@ -75,10 +77,12 @@ func forEachSetting(s *scenario.Spec, visit func(group string, e scenario.Effect
 // parseChangedLine converts a setting's origin, given as FILE:LINE or as FILE for line 1, into a
 // changedLine. A relative path is resolved against the scenario's directory.
 func parseChangedLine(setting, from, scenario string) changedLine {
-	file, line := from, 1
+	file := from
+	line := 1
 	if i := strings.LastIndexByte(from, ':'); i > 0 {
 		if n, err := strconv.Atoi(from[i+1:]); err == nil {
-			file, line = from[:i], n
+			file = from[:i]
+			line = n
 		}
 	}
 	if file != scenario && !path.IsAbs(file) {

@@ -49,7 +49,8 @@ type scenarioNode struct {
 // It returns one ScenarioChange per current scenario, which is nil for a new scenario. It also
 // returns the deleted baseline scenarios, whose topics appear in no current scenario.
 func MatchWithBaseline(stored []StoredScenario, current []CurrentScenario) (changes []*ScenarioChange, deleted []StoredScenario) {
-	before, after := make([]*scenarioNode, len(stored)), make([]*scenarioNode, len(current))
+	before := make([]*scenarioNode, len(stored))
+	after := make([]*scenarioNode, len(current))
 	for i, s := range stored {
 		before[i] = &scenarioNode{filePath: s.Entry.ScenarioPath, baselineEntry: s.Entry, spec: s.Spec, guaranteeSetup: guarantee.NewSetup(s.Spec)}
 	}
@@ -105,7 +106,8 @@ func linkScenariosWhere(before, after []*scenarioNode, isSame func(from, to *sce
 		for _, to := range after {
 			if !from.hasWholeScenarioMatch && !to.hasWholeScenarioMatch && isSame(from, to) {
 				addScenarioLink(from, to, matchAllTopics(from, to))
-				from.hasWholeScenarioMatch, to.hasWholeScenarioMatch = true, true
+				from.hasWholeScenarioMatch = true
+				to.hasWholeScenarioMatch = true
 			}
 		}
 	}
@@ -144,7 +146,8 @@ func textSimilarity(a, b *scenario.Spec) float64 {
 		return strings.FieldsFunc(strings.Join(texts, " "), func(r rune) bool { return strings.ContainsRune(" \t\r\n,:={}[]", r) })
 	}
 	first, second := words(a), words(b)
-	counts, common := map[string]int{}, 0
+	counts := map[string]int{}
+	common := 0
 	for _, w := range first {
 		counts[w]++
 	}

@@ -139,7 +139,8 @@ func TestLoosenedObjectivesAreDetected(t *testing.T) {
 		{"alert(Lag{consumergroup=billing}) < 5 min", "alert(Lag) < 5 min", false},
 		{"alert(Lag) == none", "alert(Lag{consumergroup=billing}) == none", false},
 	} {
-		strict, other := shopScenario+"objectives:\n  - "+c.strict+"\n", shopScenario+"objectives:\n  - "+c.other+"\n"
+		strict := shopScenario + "objectives:\n  - " + c.strict + "\n"
+		other := shopScenario + "objectives:\n  - " + c.other + "\n"
 		if failures, _ := checkScenarioTexts(t, other, strict); failures != "" {
 			t.Errorf("%s does not replace %s: %s", c.strict, c.other, failures)
 		}

@@ -36,7 +36,8 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 	case scenario.AggregateNone:
 		c.Aggregate = scenario.AggregateMean
 	case scenario.AggregateMedian:
-		c.Aggregate, c.Quantile = scenario.AggregateQuantile, 0.5
+		c.Aggregate = scenario.AggregateQuantile
+		c.Quantile = 0.5
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
 	}
 	// Normalize equivalent objectives to one form. Metrics are never negative, so a mean of 0
@@ -45,7 +46,8 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 		c.Op = scenario.OpLessEqual
 	}
 	if c.Aggregate == scenario.AggregateMax && c.metricDefinition.Kind == scenario.CountMetric && c.Op == scenario.OpLess && c.Value == 1 {
-		c.Op, c.Value = scenario.OpLessEqual, 0
+		c.Op = scenario.OpLessEqual
+		c.Value = 0
 	}
 	if c.Aggregate == scenario.AggregateMean && c.Op == scenario.OpLessEqual && c.Value == 0 {
 		c.Aggregate = scenario.AggregateMax
@@ -154,7 +156,8 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 // other's. With an upper limit on the probability, a condition that is true more often is stricter.
 // With a lower limit, a condition that is true less often is stricter.
 func (c normalizedObjective) isEventAtLeastAsStrictAs(other normalizedObjective) bool {
-	wider, narrower := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue), boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
+	wider := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue)
+	narrower := boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
 	return wider && narrower || wider && isUpperBound(other.Op) || narrower && isLowerBound(other.Op)
 }
 
@@ -285,7 +288,8 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 		return implied(required)
 	}
 	for _, kind := range append(entityKinds(), "cluster") {
-		names, r := entityNamesOf(spec, kind), required
+		names := entityNamesOf(spec, kind)
+		r := required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
 		if at >= 0 && len(names) == 1 { // Try again without the label, which is redundant if there is only one topic, group or the like.
 			r.labels = slices.Delete(slices.Clone(r.labels), at, at+1)

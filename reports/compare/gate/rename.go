@@ -59,7 +59,8 @@ func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 	added := namesExcept(after, before)
 	for i, name := range before {
 		if !slices.Contains(after, name) && len(added) > 0 {
-			name, added = added[0], added[1:]
+			name = added[0]
+			added = added[1:]
 		}
 		if j := slices.Index(after, name); j >= 0 {
 			pairs = append(pairs, guarantee.Pair{OldIndex: i, NewIndex: j})
@@ -125,8 +126,12 @@ func (m entityRenames) currentName(oldName string) string {
 // that a preexisting failure is recognized.
 func (c *ScenarioChange) ApplyRenames(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
 	s := *before
-	s.Topics, s.Producers, s.Groups = slices.Clone(s.Topics), slices.Clone(s.Producers), slices.Clone(s.Groups)
-	s.Clusters, s.Services, s.Requests = slices.Clone(s.Clusters), slices.Clone(s.Services), slices.Clone(s.Requests)
+	s.Topics = slices.Clone(s.Topics)
+	s.Producers = slices.Clone(s.Producers)
+	s.Groups = slices.Clone(s.Groups)
+	s.Clusters = slices.Clone(s.Clusters)
+	s.Services = slices.Clone(s.Services)
+	s.Requests = slices.Clone(s.Requests)
 	for _, kind := range append(entityKinds(), "cluster", "service", "caller") {
 		for _, name := range entityNamePointers(&s, kind) {
 			current := c.renames[kind].currentName(*name)

@@ -56,7 +56,8 @@ func formatNines(m *result.Metric) string {
 // describeLargestLossIncrease describes the cause whose expected losses grew most, among the kinds of
 // loss that start with lossPrefix.
 func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix string) string {
-	largest, message := 0.0, ""
+	largest := 0.0
+	message := ""
 	for i := range now.Parts {
 		p := &now.Parts[i]
 		if !strings.HasPrefix(p.Lost, lossPrefix) {

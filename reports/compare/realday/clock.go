@@ -110,7 +110,8 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 	var declaredOffset time.Duration
 	add := func(m *timeseries.ClockTime, name string) {
 		if m.HasZone {
-			zoned, declaredOffset = append(zoned, name), cmp.Or(declaredOffset, m.UTCOffset)
+			zoned = append(zoned, name)
+			declaredOffset = cmp.Or(declaredOffset, m.UTCOffset)
 		} else {
 			unzoned = append(unzoned, name)
 		}
@@ -165,13 +166,16 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	}
 	later := func(offset time.Duration) *runClock {
 		shifted := *c
-		shifted.startTime.Date, shifted.startTime.TimeOfDay = 0, c.startTime.TimeOfDay+offset
+		shifted.startTime.Date = 0
+		shifted.startTime.TimeOfDay = c.startTime.TimeOfDay + offset
 		return &shifted
 	}
-	best, lowest := time.Duration(0), math.Inf(1)
+	best := time.Duration(0)
+	lowest := math.Inf(1)
 	for offset := minShift; offset <= day-minShift; offset += quarter {
 		if fitError := run.trafficShapeError(later(offset), clocked); fitError < lowest {
-			best, lowest = offset, fitError
+			best = offset
+			lowest = fitError
 		}
 	}
 	currentError := run.trafficShapeError(c, clocked)

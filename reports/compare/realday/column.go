@@ -23,7 +23,8 @@ func newColumn(kind Quantity, group string, at []time.Duration, values []float64
 	c := MeasuredColumn{Quantity: kind, ConsumerGroup: group}
 	for i, value := range values {
 		if value >= 0 {
-			c.times, c.values = append(c.times, at[i]), append(c.values, value)
+			c.times = append(c.times, at[i])
+			c.values = append(c.values, value)
 		}
 	}
 	c.detectIntervalAndGaps()
@@ -71,7 +72,9 @@ func (c *MeasuredColumn) shiftAndClip(from, to, offset time.Duration) MeasuredCo
 	first := sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset >= from })
 	end := max(first, sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset > to }))
 	clipped := *c
-	clipped.times, clipped.values, clipped.hasGapBefore = slices.Clone(c.times[first:end]), c.values[first:end], c.hasGapBefore[first:end]
+	clipped.times = slices.Clone(c.times[first:end])
+	clipped.values = c.values[first:end]
+	clipped.hasGapBefore = c.hasGapBefore[first:end]
 	for i := range clipped.times {
 		clipped.times[i] += offset
 	}
@@ -108,13 +111,17 @@ func (c *MeasuredColumn) valueAt(at time.Duration) float64 {
 func (c *MeasuredColumn) downsample(step time.Duration) MeasuredColumn {
 	means := *c
 	means.sampledSeries = sampledSeries{isStepwise: true}
-	sum, count := 0.0, 0
+	sum := 0.0
+	count := 0
 	for i, value := range c.values {
-		sum, count = sum+value, count+1
+		sum += value
+		count++
 		ends := (c.times[i] + step - 1).Truncate(step)
 		if i+1 == len(c.times) || c.times[i+1] > ends {
-			means.times, means.values = append(means.times, ends), append(means.values, sum/float64(count))
-			sum, count = 0, 0
+			means.times = append(means.times, ends)
+			means.values = append(means.values, sum/float64(count))
+			sum = 0
+			count = 0
 		}
 	}
 	means.detectIntervalAndGaps()

@@ -58,18 +58,22 @@ func (c *sampledSeries) summarize(spans []timeSpan) seriesSummary {
 	s := seriesSummary{peak: math.Inf(-1)}
 	length := 0.0
 	for _, in := range spans {
-		before, last := in.from, math.NaN()
+		before := in.from
+		last := math.NaN()
 		add := func(now time.Duration, value float64) {
 			if value > s.peak {
-				s.peak, s.peakTime = value, now
+				s.peak = value
+				s.peakTime = now
 			}
 			if c.isStepwise {
 				last = value
 			}
 			if area := (now - before).Seconds() * (value + last) / 2; !math.IsNaN(area) {
-				s.integral, length = s.integral+area, length+(now-before).Seconds()
+				s.integral += area
+				length += (now - before).Seconds()
 			}
-			before, last = now, value
+			before = now
+			last = value
 		}
 		i := sort.Search(len(c.times), func(i int) bool { return c.times[i] >= in.from })
 		if i > 0 && i < len(c.times) && c.times[i] > in.from {

@@ -25,7 +25,8 @@ func simulatedTrafficOf(set *result.Set, end time.Duration) simulatedTraffic {
 // little.
 func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []*Measurements) float64 {
 	const minSamples = 8
-	sum, count := 0.0, 0
+	sum := 0.0
+	count := 0
 	for _, m := range measured {
 		for i := range m.Columns {
 			if m.Columns[i].Quantity.isPerConsumerGroup() {
@@ -35,13 +36,15 @@ func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []*Measuremen
 			var simulated, observed []float64
 			for k, at := range t.times {
 				if value := aligned.valueAt(at); !math.IsNaN(value) {
-					simulated, observed = append(simulated, t.values[k]), append(observed, value)
+					simulated = append(simulated, t.values[k])
+					observed = append(observed, value)
 				}
 			}
 			if 4*len(simulated) < len(t.times) || len(simulated) < minSamples {
 				return math.Inf(1)
 			}
-			sum, count = sum+normalizedMSE(simulated, observed), count+1
+			sum += normalizedMSE(simulated, observed)
+			count++
 		}
 	}
 	if count == 0 {
@@ -53,7 +56,8 @@ func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []*Measuremen
 // normalizedMSE returns the mean squared difference between a and b after dividing each by its own
 // mean.
 func normalizedMSE(a, b []float64) float64 {
-	meanA, meanB := stat.Mean(a, nil), stat.Mean(b, nil)
+	meanA := stat.Mean(a, nil)
+	meanB := stat.Mean(b, nil)
 	sum := 0.0
 	for i := range a {
 		diff := a[i]/meanA - b[i]/meanB
@@ -71,7 +75,8 @@ func bestFittingOffset(candidates []time.Duration, errorAt func(time.Duration) f
 	for i, candidate := range candidates {
 		all[i] = errorAt(candidate)
 		if all[i] < minError {
-			best, minError = candidate, all[i]
+			best = candidate
+			minError = all[i]
 		}
 	}
 	for i, candidate := range candidates {

@@ -112,7 +112,8 @@ func (d *Comparison) WorstSeries() (index int, difference float64) {
 				gap /= rows[0].MeasuredValue
 			}
 			if index < 0 || gap > difference {
-				index, difference = i, gap
+				index = i
+				difference = gap
 			}
 		}
 	}
@@ -127,7 +128,8 @@ func (d *Comparison) Summary() string {
 		return ""
 	}
 	text := "The simulation matches the measurements within " + format.PercentInTenths(matchTolerance) + "."
-	if series := &d.Series[worst]; difference > matchTolerance {
+	if difference > matchTolerance {
+		series := &d.Series[worst]
 		text = "The simulation differs from the measurements, most of all in the " + series.RowLabel(&series.SummaryRows[0]) + "."
 	}
 	for i := range d.Series {

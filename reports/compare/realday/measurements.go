@@ -130,7 +130,8 @@ func (cols *quantityColumns) combinedValues(t *timeseries.Table) (timeseries.Hea
 			return m, nil, err
 		}
 		if maxValues == nil {
-			m, maxValues = meaning, values
+			m = meaning
+			maxValues = values
 			continue
 		}
 		for i, value := range values {
@@ -274,7 +275,8 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 // the columns that belong to no simulated consumer group, and returns their names.
 func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quantityColumns, groups []string) (all []quantityColumns, ignored []string, err error) {
 	for _, cols := range sets {
-		perGroup, others := []quantityColumns{cols}, []string(nil)
+		perGroup := []quantityColumns{cols}
+		var others []string
 		if cols.quantity.isPerConsumerGroup() {
 			perGroup, others = m.splitByConsumerGroup(t, cols, groups)
 		}
@@ -316,7 +318,8 @@ func (m *Measurements) splitByConsumerGroup(t *timeseries.Table, combined quanti
 		}
 		index := slices.Index(names, name)
 		if index < 0 {
-			index, names = len(names), append(names, name)
+			index = len(names)
+			names = append(names, name)
 			perGroup = append(perGroup, quantityColumns{name: combined.name + " of " + name, quantity: combined.quantity, consumerGroup: name})
 		}
 		perGroup[index].columnIndexes = append(perGroup[index].columnIndexes, column)

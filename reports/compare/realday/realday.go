@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -88,7 +88,8 @@ func Compare(set *result.Set, measured []Measurements, startTime string) (*Compa
 	c := newRunClock(set.About.Begins, startTime)
 	t := simulatedTrafficOf(set, d.OverlapEnd)
 	d.addWarning(c.inferUTCOffset(&t, measured))
-	d.StartTimeOfDay, d.IsUTC = c.startTimeOfDay(), c.isUTC
+	d.StartTimeOfDay = c.startTimeOfDay()
+	d.IsUTC = c.isUTC
 	columns, err := d.alignMeasurementsWithRun(&c, set.Grid.Step, measured)
 	if err != nil {
 		return nil, err
@@ -135,7 +136,8 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 				column = column.downsample(step)
 				d.Notes = append(d.Notes, fmt.Sprintf("Rates are averaged over %s to match the simulation", format.Duration(step)))
 			}
-			d.OverlapStart, d.OverlapEnd = max(d.OverlapStart, column.times[0]), min(d.OverlapEnd, column.times[len(column.times)-1])
+			d.OverlapStart = max(d.OverlapStart, column.times[0])
+			d.OverlapEnd = min(d.OverlapEnd, column.times[len(column.times)-1])
 			columns = append(columns, column)
 		}
 	}
@@ -177,7 +179,8 @@ func (d *Comparison) warnOfMeasurementGaps(columns []MeasuredColumn) {
 		description := d.describeMeasurementGaps(spans)
 		index := slices.IndexFunc(all, func(g gap) bool { return g.description == description })
 		if index < 0 {
-			index, all = len(all), append(all, gap{description: description})
+			index = len(all)
+			all = append(all, gap{description: description})
 		}
 		all[index].kinds = append(all[index].kinds, columns[i].Quantity.String())
 	}

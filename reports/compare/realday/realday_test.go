@@ -22,7 +22,9 @@ func simulatedDay(traceStartTime string) *result.Set {
 	var rate, lag, age, members []float64
 	for k := range set.Grid.Count {
 		at := float64(k) / 4
-		rate, lag, members = append(rate, 1000), append(lag, 0), append(members, 10)
+		rate = append(rate, 1000)
+		lag = append(lag, 0)
+		members = append(members, 10)
 		if at > 12 && at <= 18 {
 			rate[k] = 2000
 		}
@@ -54,7 +56,8 @@ func measuredCSV(layout string, from time.Time, duration, clockOffset time.Durat
 }
 
 func measuredValuesAt(hour float64) (rate, lag, members float64) {
-	rate, members = 1000, 8
+	rate = 1000
+	members = 8
 	if hour > 12 && hour <= 18 {
 		rate = 2000
 	}
@@ -118,7 +121,9 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 			t.Errorf("%s: %v to %v, %d lines", c.name, d.OverlapStart, d.OverlapEnd, len(d.Series))
 			continue
 		}
-		total, peak, members := d.Series[0].SummaryRows[0], d.Series[1].SummaryRows[0], d.Series[2].SummaryRows[0]
+		total := d.Series[0].SummaryRows[0]
+		peak := d.Series[1].SummaryRows[0]
+		members := d.Series[2].SummaryRows[0]
 		// The simulated and the measured day both total 108 million records. At each of the two
 		// rate changes, interpolation is off by at most half of a 15-minute step.
 		want := 108e6

@@ -27,7 +27,8 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	all := findSeries(set, c.Quantity, c.ConsumerGroup)
 	run := combineSeries(set, c.Quantity, all)
 	for _, at := range sampleTimes(set) {
-		series.SampleTimes, series.MeasuredValues = append(series.SampleTimes, at), append(series.MeasuredValues, c.valueAt(at))
+		series.SampleTimes = append(series.SampleTimes, at)
+		series.MeasuredValues = append(series.MeasuredValues, c.valueAt(at))
 	}
 	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 	measured := c.summarize(spans)
@@ -39,7 +40,8 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	}
 	series.SimulatedValues = run.values
 	if len(all) == 1 && set.Replications > 1 && c.Quantity != ByteRate {
-		series.SimulatedMin, series.SimulatedMax = all[0].Min[:len(series.SampleTimes)], all[0].Max[:len(series.SampleTimes)]
+		series.SimulatedMin = all[0].Min[:len(series.SampleTimes)]
+		series.SimulatedMax = all[0].Max[:len(series.SampleTimes)]
 	}
 	simulated := run.summarize(spans)
 	if c.sampleInterval > 4*set.Grid.Step { // Sparse measurements miss peaks, so for fairness sample the simulated series at the same times.

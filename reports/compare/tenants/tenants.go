@@ -86,8 +86,12 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 		if i == 0 || run.Layout != runs[i-1].Layout {
 			t.ClusterLayouts = append(t.ClusterLayouts, ClusterLayoutResult{Name: run.Layout})
 		}
-		layout, c, prefix := &t.ClusterLayouts[len(t.ClusterLayouts)-1], &run.Spec.Clusters[0], run.Layout
-		layout.BrokerCount, layout.DedicatedControllerCount, layout.MonthlyPriceUSD = layout.BrokerCount+len(c.Brokers), layout.DedicatedControllerCount+c.Controllers, layout.MonthlyPriceUSD+run.MonthlyPriceUSD
+		layout := &t.ClusterLayouts[len(t.ClusterLayouts)-1]
+		c := &run.Spec.Clusters[0]
+		prefix := run.Layout
+		layout.BrokerCount += len(c.Brokers)
+		layout.DedicatedControllerCount += c.Controllers
+		layout.MonthlyPriceUSD += run.MonthlyPriceUSD
 		for k := range all {
 			if run.Layout != LayoutDedicatedClusters || run.TenantIndex == k {
 				layout.Tenants = append(layout.Tenants, tenantResultOf(&all[k], run))
@@ -141,7 +145,8 @@ func meanOverRuns(set *result.Set, metric, column string) float64 {
 	if !found {
 		return math.NaN()
 	}
-	sum, values := 0.0, slices.DeleteFunc(slices.Clone(m.PerRunValues(column)), math.IsNaN)
+	sum := 0.0
+	values := slices.DeleteFunc(slices.Clone(m.PerRunValues(column)), math.IsNaN)
 	for _, v := range values {
 		sum += v
 	}
@@ -156,9 +161,11 @@ const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 // Summary describes which tenant suffers most from noisy neighbors, how much quotas and dedicated
 // clusters help, and how many brokers the dedicated clusters need.
 func (t *Table) Summary() string {
-	shared, islands := &t.ClusterLayouts[0], &t.ClusterLayouts[len(t.ClusterLayouts)-1]
+	shared := &t.ClusterLayouts[0]
+	islands := &t.ClusterLayouts[len(t.ClusterLayouts)-1]
 	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.", format.Count(islands.BrokerCount, "broker"), shared.BrokerCount)
-	summary, worstRatio := "No tenant does much worse on the shared cluster than on a dedicated one. ", noisyNeighborFactor
+	summary := "No tenant does much worse on the shared cluster than on a dedicated one. "
+	worstRatio := noisyNeighborFactor
 	for _, f := range []struct {
 		summary string
 		value   func(*TenantResult) result.Figure

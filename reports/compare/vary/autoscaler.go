@@ -132,7 +132,8 @@ func (b *autoscalerBuilder) addScalingTarget() {
 		b.settingsExplanation = fmt.Sprintf("its default %s is %s", b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
 	default:
 		if target == 0 {
-			metric, target = "records_per_second", defaultTargetUtilization*b.podRecordsPerSecond
+			metric = "records_per_second"
+			target = defaultTargetUtilization * b.podRecordsPerSecond
 			if target == 0 {
 				return // Leave the target unset; the scenario parser will report that it is missing.
 			}

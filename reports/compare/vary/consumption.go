@@ -25,7 +25,8 @@ func consumptionColumns() []Column {
 		newMeanColumn(metricname.RecordsOutOfOrder, "out of order"),
 	}
 	for i := range columns {
-		columns[i].minValueToShow, columns[i].isAlwaysShown = 0, true
+		columns[i].minValueToShow = 0
+		columns[i].isAlwaysShown = true
 	}
 	return columns
 }
@@ -52,10 +53,12 @@ func deliveryRate(run *VariantRun) float64 {
 	if !found {
 		return math.NaN()
 	}
-	sum, points := 0.0, 0.0
+	sum := 0.0
+	points := 0.0
 	for k, rate := range series.Mean {
 		if at := run.Set.Grid.At(k); at > run.Spec.Warmup && at <= run.Spec.Duration && !math.IsNaN(rate) {
-			sum, points = sum+rate, points+1
+			sum += rate
+			points++
 		}
 	}
 	return sum / points

@@ -12,7 +12,9 @@ import (
 func TestThroughputIsShownForProtocolsAndClientsEvenIfEqual(t *testing.T) {
 	runs := []VariantRun{runWithVerdicts("a"), runWithVerdicts("b")}
 	for _, r := range runs {
-		r.Spec.Groups, r.Spec.Warmup, r.Spec.Duration = []scenario.Group{{}}, time.Second, 3*time.Second
+		r.Spec.Groups = []scenario.Group{{}}
+		r.Spec.Warmup = time.Second
+		r.Spec.Duration = 3 * time.Second
 		r.Set.Grid = result.Grid{Step: time.Second, Count: 5}
 		r.Set.Series = []result.SeriesSummary{{Name: "records.delivered", Mean: []float64{0, 7, 100, 200, 9000}}}
 	}
@@ -28,8 +30,11 @@ func TestThroughputIsShownForProtocolsAndClientsEvenIfEqual(t *testing.T) {
 func TestThroughputIsThatOfTheVariedGroup(t *testing.T) {
 	runs := []VariantRun{runWithVerdicts("a"), runWithVerdicts("b")}
 	for _, r := range runs {
-		r.Spec.Groups, r.Spec.Topics, r.Spec.Duration = []scenario.Group{{Name: "etl"}, {Name: "g", Topics: []int{0}}}, []scenario.Topic{{Name: "jobs", ReplicationFactor: 3}}, 2*time.Second
-		r.Set.Grid, r.Set.Metrics = result.Grid{Step: time.Second, Count: 4}, []result.Metric{{Name: "records.delivered{topic=jobs}", Mean: 1200}}
+		r.Spec.Groups = []scenario.Group{{Name: "etl"}, {Name: "g", Topics: []int{0}}}
+		r.Spec.Topics = []scenario.Topic{{Name: "jobs", ReplicationFactor: 3}}
+		r.Spec.Duration = 2 * time.Second
+		r.Set.Grid = result.Grid{Step: time.Second, Count: 4}
+		r.Set.Metrics = []result.Metric{{Name: "records.delivered{topic=jobs}", Mean: 1200}}
 		r.Set.Series = []result.SeriesSummary{{Name: "lag.records{group=g}", Mean: []float64{0, 480, 960, 0}}, {Name: "records.delivered", Mean: []float64{0, 9000, 9000, 0}}}
 	}
 	columns := selectColumns([]string{"consumers.g.protocol"}, runs)

@@ -101,11 +101,13 @@ func describeBrokersDown(spec *scenario.Spec, cause string) string {
 // rejected records, or "" if there is no such cause.
 func (t *Table) describeMainRejectionCause(row int) string {
 	const rareIncidentsPerRun = 0.1
-	byCause, total := map[string]float64{}, 0.0
+	byCause := map[string]float64{}
+	total := 0.0
 	parts := t.Runs[row].Set.Years.Parts
 	for _, p := range parts {
 		if slices.Contains(rejectedLossMetrics(), "records."+p.Lost) {
-			byCause[p.Cause], total = byCause[p.Cause]+p.Records, total+p.Records
+			byCause[p.Cause] += p.Records
+			total += p.Records
 		}
 	}
 	for _, p := range parts {

@@ -178,7 +178,8 @@ func (t *Table) describeRecommendationReason() string {
 
 // describeChoice explains why the chosen row beats the other passing rows.
 func (t *Table) describeChoice(chosen int, others []int) string {
-	own, rank := t.decisiveDrawbacks(chosen), "this one is the cheapest"
+	own := t.decisiveDrawbacks(chosen)
+	rank := "this one is the cheapest"
 	var drawbacks []string
 	for _, row := range others {
 		switch {
@@ -253,7 +254,8 @@ func (t *Table) bestRowBy(rows []int, criteria ...rankingCriterion) int {
 
 // rowsWithMinAndMaxValue returns the rows with the smallest and the largest value. Ties go to the earlier row.
 func (t *Table) rowsWithMinAndMaxValue(rows []int, valueOf func(int) float64) (minRow, maxRow int) {
-	minRow, maxRow = rows[0], rows[0]
+	minRow = rows[0]
+	maxRow = rows[0]
 	for _, i := range rows {
 		if valueOf(i) < valueOf(minRow) {
 			minRow = i
@@ -300,7 +302,8 @@ func (t *Table) describeCostDifference(row, other int) (clause string) {
 	if t.differInPrice(row, other) {
 		clause = fmt.Sprintf(" and costs %s %s per month", formatColumnValue(math.Abs(d), "USD"), direction(d))
 	}
-	own, reference := t.consumerSeconds(row), t.consumerSeconds(other)
+	own := t.consumerSeconds(row)
+	reference := t.consumerSeconds(other)
 	if math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
 		clause += fmt.Sprintf(", with %s %s instead of %s", formatColumnValue(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(), formatColumnValue(reference, "member-seconds"))
 	}

@@ -18,7 +18,8 @@ import (
 // yearlyRun returns a run of the yearly model with one objective on the given metric.
 func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) VariantRun {
 	run := runWithVerdicts(name, verdict)
-	run.MonthlyPriceUSD, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
+	run.MonthlyPriceUSD = price
+	run.Spec.Objectives = []scenario.Objective{{Metric: objective}}
 	run.Set.Years = &result.YearlyResult{Span: 1}
 	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
 	return run
@@ -112,7 +113,8 @@ func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 	for i, lag := range []float64{900, 551, 523.4} {
 		run := runWithVerdicts(fmt.Sprint(i+1), result.Fail)
 		run.Spec.Objectives = []scenario.Objective{{Metric: "lag.time", Value: 10}}
-		run.Set.Objectives[0].Observed, run.Set.Objectives[0].Unit = lag, "s"
+		run.Set.Objectives[0].Observed = lag
+		run.Set.Objectives[0].Unit = "s"
 		runs = append(runs, run)
 	}
 	messages.Check(t, "the third is closest", NewTable([]string{"consumers.g.autoscaler.max"}, runs, nil).Summary().String())

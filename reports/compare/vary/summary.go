@@ -211,7 +211,8 @@ func (t *Table) summarizeFailures() (lines []SummaryLine) {
 
 // durabilityObjectiveNines returns the number of nines that objective k requires, if it is about durability.
 func (t *Table) durabilityObjectiveNines(k int) (nines float64, found bool) {
-	o, objectives := &t.Rows[0].Objectives[k], t.Runs[0].Spec.Objectives
+	o := &t.Rows[0].Objectives[k]
+	objectives := t.Runs[0].Spec.Objectives
 	if !strings.HasPrefix(o.Expression, "durability.") || o.Unit != "nines" || k >= len(objectives) {
 		return 0, false
 	}
@@ -262,7 +263,8 @@ func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 			return isCandidate && t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Inconclusive, result.NoData)
 		})
 		if len(rows) > 0 {
-			verb, goal := map[bool]string{true: " meets ", false: " meet "}[len(rows) == 1], o.Expression
+			verb := map[bool]string{true: " meets ", false: " meet "}[len(rows) == 1]
+			goal := o.Expression
 			if nines, found := t.durabilityObjectiveNines(k); found {
 				goal = "your objective of " + format.Number(nines) + " nines"
 			}
@@ -276,7 +278,8 @@ func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 // describeMissingEvidence explains what would decide objective k for the rows.
 func (t *Table) describeMissingEvidence(rows []int, k int) string {
 	set := t.Runs[rows[0]].Set
-	o, runsNeeded := &set.Objectives[k], 0
+	o := &set.Objectives[k]
+	runsNeeded := 0
 	for _, i := range rows {
 		runsNeeded = max(runsNeeded, t.Runs[i].Set.Objectives[k].Needs)
 	}

@@ -12,7 +12,8 @@ import (
 // brokers alone. It compares the oldest and the newest version of each cluster.
 func upgradeNotes(runs []VariantRun) (notes []string) {
 	for i := range runs[0].Spec.Clusters {
-		oldest, newest := runs[0].Spec, runs[0].Spec
+		oldest := runs[0].Spec
+		newest := runs[0].Spec
 		for _, run := range runs {
 			switch {
 			case i >= len(run.Spec.Clusters):

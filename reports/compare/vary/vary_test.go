@@ -59,7 +59,8 @@ func TestLongValuesGetShortNames(t *testing.T) {
 func TestOptionNamesAreDistinctAndHaveNoCommas(t *testing.T) {
 	t.Parallel()
 	keys := []string{"topics.a.replication_factor", "topics.b.replication_factor", "consumers.g.autoscaler.max"}
-	got, want := VariantNames(keys, [][]string{{"2", "3", "8"}})[0], "a.RF=2 with b.RF=3 and autoscaler.max=8"
+	got := VariantNames(keys, [][]string{{"2", "3", "8"}})[0]
+	want := "a.RF=2 with b.RF=3 and autoscaler.max=8"
 	if got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -29,8 +29,10 @@ func OfAutoscaler(set *result.Set, group string, at time.Duration) (decisions []
 	from, to := at, at
 	for i := range decisions {
 		d := &decisions[i]
-		steps, from, to = append(steps, Step{At: d.At, Description: describeAutoscalerDecision(d)}), min(from,
-			d.At), max(to, d.At)
+		steps = append(steps, Step{At: d.At, Description: describeAutoscalerDecision(d)})
+		from = min(from,
+			d.At)
+		to = max(to, d.At)
 	}
 	for i, f := range set.About.Faults {
 		if f.At >= from && f.At <= to {
@@ -71,9 +73,11 @@ func describeAutoscalerDecision(d *result.Decision) string {
 // describeScalingLimit returns a clause that explains why an autoscaler did not scale to the desired
 // size, or "" if nothing limited it.
 func describeScalingLimit(d *result.Decision) string {
-	direction, extreme := "scale-up", "lowest"
+	direction := "scale-up"
+	extreme := "lowest"
 	if d.Wanted < d.To {
-		direction, extreme = "scale-down", "highest"
+		direction = "scale-down"
+		extreme = "highest"
 	}
 	return map[autoscale.LimitReason]string{
 		autoscale.WithinTolerance: "the autoscaler ignores such a small deviation from its target",

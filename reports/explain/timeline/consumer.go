@@ -46,7 +46,8 @@ func (tl *builder) findGroupThatMissedRecord(id int32) (group int32, found bool)
 func (tl *builder) addRetentionSteps(id int32) {
 	const groupLookback = 30 * time.Second
 	r := &tl.Records[id]
-	p, at := tl.Batches[r.Batch].Partition, r.At
+	p := tl.Batches[r.Batch].Partition
+	at := r.At
 	tl.addAppendSteps(tl.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 	tl.addAckStep(r.Batch, tl.producerOf(id))
 	for _, c := range tl.trackBatchReplicas(r.Batch) {
@@ -80,7 +81,8 @@ func (tl *builder) consumerPositionAt(group, p int32, at time.Duration) int64 {
 // addSkipSteps follows a record that a group never processed.
 func (tl *builder) addSkipSteps(id int32) {
 	r := &tl.Records[id]
-	p, offset := tl.Batches[r.Batch].Partition, tl.recordOffset(id)
+	p := tl.Batches[r.Batch].Partition
+	offset := tl.recordOffset(id)
 	tl.addAppendSteps(tl.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 	tl.addAckStep(r.Batch, tl.producerOf(id))
 	group, found := tl.findGroupThatMissedRecord(id)
@@ -167,13 +169,16 @@ func (tl *builder) addDuplicateProcessing() bool {
 		r := &tl.ProcessedRecords[i]
 		if r.IsDuplicate && tl.matchesWay(r.Way) && tl.matchesGroup(tl.Members[r.Member].Group) &&
 			tl.matchesPartition(r.Partition) {
-			again, count = r, count+int(r.Count)
+			again = r
+			count += int(r.Count)
 		}
 	}
 	if count == 0 {
 		return false
 	}
-	id, p, group := tl.OriginalOf(again.Record), again.Partition, tl.Members[again.Member].Group
+	id := tl.OriginalOf(again.Record)
+	p := again.Partition
+	group := tl.Members[again.Member].Group
 	first := &tl.ProcessedRecords[slices.IndexFunc(tl.ProcessedRecords, func(r eventlog.ProcessedRecord) bool {
 		return tl.OriginalOf(r.Record) == id && tl.isMemberOf(r.Member, group)
 	})]
@@ -191,7 +196,8 @@ func (tl *builder) addDuplicateProcessing() bool {
 		}
 		return true
 	}
-	from, config := first.At, &tl.Spec.Groups[group].Config
+	from := first.At
+	config := &tl.Spec.Groups[group].Config
 	if poll := tl.findOverduePoll(first, again, config); poll != nil {
 		from = min(from, poll.At)
 		tl.addStep(poll.At, "%s polls %s", tl.MemberName(poll.Member), format.Count(tl.polledRecordCount(poll), "record"))

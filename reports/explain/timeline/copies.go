@@ -77,7 +77,8 @@ func (tl *builder) isForwardedAgain(first, second int32) bool {
 
 // addRereadSteps adds what happened to a forwarding group between two of its copies of the same record.
 func (tl *builder) addRereadSteps(first *eventlog.Record, second int32) {
-	group, r := tl.groupNamed(tl.producerOf(second).Name), &tl.Records[second]
+	group := tl.groupNamed(tl.producerOf(second).Name)
+	r := &tl.Records[second]
 	if group >= 0 {
 		tl.addConsumerGroupSteps(group, tl.Batches[tl.Records[r.SourceID].Batch].Partition, first.At-time.Second, r.At)
 	}

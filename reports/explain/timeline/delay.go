@@ -16,7 +16,8 @@ func (tl *builder) addStall() bool {
 	var s eventlog.ProduceStall
 	for i, other := range tl.LongestStallByPartition {
 		if other.To-other.From > s.To-s.From && tl.matchesPartition(int32(i)) {
-			p, s = int32(i), other
+			p = int32(i)
+			s = other
 		}
 	}
 	if s.To == s.From {
@@ -92,7 +93,8 @@ func (tl *builder) addLag() bool {
 	if !found {
 		return false
 	}
-	r, p := &tl.Records[last.Record], last.Partition
+	r := &tl.Records[last.Record]
+	p := last.Partition
 	tl.Title = fmt.Sprintf("Group %s lagged most on %s: a record produced at %s waited for %s.",
 		tl.query.Group, tl.Partitions[p].Name, formatTime(r.At), format.RoundedDuration(last.At-r.At))
 	tl.addStep(r.At, "the application produces %s", tl.recordName(last.Record))
@@ -112,10 +114,12 @@ func (tl *builder) addLag() bool {
 // that was still waiting at the end of the run, Member is eventlog.NoIndex.
 func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord, found bool) {
 	var longestAge time.Duration
-	isDone, current := make([]bool, len(tl.Records)), group
+	isDone := make([]bool, len(tl.Records))
+	current := group
 	identify := func(id int32) int32 { return id }
 	if x := tl.failoverOf(group); x != nil { // The standby has copies of the records that the group processed before.
-		current, identify = x.to, tl.OriginalOf
+		current = x.to
+		identify = tl.OriginalOf
 	}
 	if f := tl.Spec.Groups[group].Processing.Failing; f != nil && f.Then == scenario.RetryTopic {
 		for _, x := range tl.ProcessingFailures { // A record in a retry topic does not count as lag.
@@ -125,7 +129,8 @@ func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord
 	consider := func(x eventlog.ProcessedRecord) {
 		age := x.At - tl.Records[x.Record].At
 		if !isDone[identify(x.Record)] && age > longestAge && x.At >= tl.Spec.Warmup {
-			longest, longestAge = x, age
+			longest = x
+			longestAge = age
 		}
 		isDone[identify(x.Record)] = true
 	}

@@ -48,7 +48,8 @@ func (tl *builder) failoverOf(group int32) *failover {
 	if x.to == x.from || i < 0 {
 		return nil
 	}
-	x.fault, x.stopAt = tl.Faults[i].ScenarioFaultIndex, tl.Faults[i].At
+	x.fault = tl.Faults[i].ScenarioFaultIndex
+	x.stopAt = tl.Faults[i].At
 	x.resumeAt = x.stopAt + min(tl.Spec.Faults[x.fault].Duration, scenario.Forever-x.stopAt)
 	return x
 }
@@ -59,7 +60,8 @@ func (tl *builder) addFailoverSteps(group int32, w timeWindow) {
 	if x == nil {
 		return
 	}
-	name, clusterOf := tl.Spec.Groups[group].Name, func(g int32) string { return tl.Spec.Clusters[tl.Spec.Groups[g].Cluster].Name }
+	name := tl.Spec.Groups[group].Name
+	clusterOf := func(g int32) string { return tl.Spec.Clusters[tl.Spec.Groups[g].Cluster].Name }
 	if w.contains(x.stopAt) {
 		tl.addStep(x.stopAt, "group %s leaves cluster %s (%s)", name, clusterOf(x.from), tl.faultName(x.fault))
 	}

@@ -22,7 +22,8 @@ func (tl *builder) addLoss(outcome eventlog.RecordOutcome) bool {
 	subject := format.Capitalize(tl.recordName(id))
 	tl.addStep(tl.Records[id].At, "the application produces %s", tl.recordName(id))
 	if copied := tl.Records[id].LostForwardedCopyID; copied > 0 {
-		subject, id = "The copy of "+tl.recordName(id), copied
+		subject = "The copy of " + tl.recordName(id)
+		id = copied
 		tl.addStep(tl.Records[id].At, "a consumer forwards it to another topic as %s", tl.recordName(id))
 	}
 	unconfirmed := "was sent with <acks=0> and is not in the log"
@@ -57,7 +58,8 @@ func (tl *builder) addWriteSteps(r *eventlog.Record, until time.Duration) (attem
 // addLogLossSteps follows a record that its producer counts as sent, but that is not in the log.
 func (tl *builder) addLogLossSteps(id int32) {
 	r := &tl.Records[id]
-	p, appends := tl.Batches[r.Batch].Partition, tl.leaderAppendsOfBatch(r.Batch)
+	p := tl.Batches[r.Batch].Partition
+	appends := tl.leaderAppendsOfBatch(r.Batch)
 	end, _ := tl.findBatchCompletion(r.Batch)
 	tl.addSendSteps(r.Batch, end.At)
 	tl.addAppendSteps(appends, r.IndexInBatch)
@@ -72,7 +74,8 @@ func (tl *builder) addLogLossSteps(id int32) {
 		return
 	}
 	first, changes := &appends[0], tl.trackBatchReplicas(r.Batch)
-	successor, until := tl.findLeaderWithoutBatch(first, changes), first.At
+	successor := tl.findLeaderWithoutBatch(first, changes)
+	until := first.At
 	for _, c := range changes {
 		if !c.wasAppended {
 			until = max(until, c.at)
@@ -83,7 +86,8 @@ func (tl *builder) addLogLossSteps(id int32) {
 	}
 	decidedAt := until
 	if successor != nil {
-		decidedAt, until = successor.At, max(until, successor.At)
+		decidedAt = successor.At
+		until = max(until, successor.At)
 		if first.At > successor.At {
 			tl.addStep(first.At, "broker %d has already been the leader for %s, but broker %d has stale metadata",
 				tl.ServerID(successor.Broker), format.Duration(first.At-successor.At), tl.ServerID(first.Broker))
@@ -305,7 +309,8 @@ func (tl *builder) addDuplicateWrite() bool {
 		return tl.addExtraCopy()
 	}
 	r := &tl.Records[id]
-	batch, until := &tl.Batches[r.Batch], r.At
+	batch := &tl.Batches[r.Batch]
+	until := r.At
 	for _, a := range tl.leaderAppendsOfBatch(r.Batch) {
 		until = a.At
 	}

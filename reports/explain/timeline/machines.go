@@ -34,7 +34,8 @@ func Machines(s *eventlog.Log) []result.Machine {
 
 // rackOf returns the rack of a broker or dedicated controller, or "" if it has none.
 func rackOf(s *eventlog.Log, node int32) string {
-	cluster, id := &s.Spec.Clusters[s.ClusterOf(node)], int(s.ServerID(node))
+	cluster := &s.Spec.Clusters[s.ClusterOf(node)]
+	id := int(s.ServerID(node))
 	switch {
 	case node < s.BrokerCount && id <= len(cluster.Brokers):
 		return cluster.Brokers[id-1].Rack
@@ -97,7 +98,8 @@ func describeNodeFailures(s *eventlog.Log, node int32) string {
 // isNodeIsolatedByFault reports whether a network partition separates a node from at least half of the other
 // nodes of its cluster.
 func isNodeIsolatedByFault(s *eventlog.Log, f *eventlog.Fault, node int32) bool {
-	peers, unreachable := 0, 0
+	peers := 0
+	unreachable := 0
 	for other := range s.BrokerCount + s.ControllerCount {
 		if other == node || s.ClusterOf(other) != s.ClusterOf(node) {
 			continue

@@ -173,7 +173,8 @@ func (tl *builder) firstRecord(matches func(*eventlog.Record) bool) (id int32, c
 // recordName describes a record by its producer and its 1-based position among that producer's
 // records.
 func (tl *builder) recordName(id int32) string {
-	named, number := &tl.Records[id], 1
+	named := &tl.Records[id]
+	number := 1
 	for i := range tl.Records {
 		switch r := &tl.Records[i]; {
 		case r.Producer != named.Producer:

@@ -64,7 +64,8 @@ func checkText(t *testing.T, page *browser.Page, selector, want string) {
 
 // The parts share one browser, which takes longer to start than they take to run.
 func TestReplayInBrowser(t *testing.T) {
-	page, messages := browser.New(t), golden.NewMessages(t)
+	page := browser.New(t)
+	messages := golden.NewMessages(t)
 	set := openReport(t, page, "batch", "30 s", "5 s")
 	checkText(t, page, ".replay-producer", markup)
 	checkText(t, page, "[data-series=lost] .replay-scale", fmt.Sprintf("0–%g", set.MeanOrZero("records.lost.acked")))

@@ -43,7 +43,8 @@ func focus(s *playback.Scene) string {
 		return []int64{p.Down.Peak().Value, p.Buffered.Peak().Value}
 	})
 	s.Groups = keepHighest(s.Groups, maxGroups, rankGroup)
-	keptMembers, members := 0, 0
+	keptMembers := 0
+	members := 0
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		g.Members = slices.DeleteFunc(g.Members, func(m playback.Member) bool { return slices.Equal(m.State, playback.Track{{Value: playback.Absent}}) })
@@ -74,12 +75,14 @@ func focusPartitions(s *playback.Scene) {
 		outage := timeWhileSet(p.BelowMinISR, s.End) + timeWhileSet(whileIn(p.Leader, 0), s.End)
 		return []int64{int64(outage), p.Lost.Last(), int64(len(p.Stalled)), int64(len(p.Leader)), int64(len(p.UnderReplicated))}
 	}
-	isReserved, countByTopic := map[*playback.Partition]int64{}, map[[2]string]int{}
+	isReserved := map[*playback.Partition]int64{}
+	countByTopic := map[[2]string]int{}
 	for _, i := range orderByRank(s.Partitions, rank) {
 		p := &s.Partitions[i]
 		topic := [2]string{p.Cluster, p.Topic}
 		if count := countByTopic[topic]; count < minPerTopic && (count > 0 || len(countByTopic) < maxTopics) {
-			isReserved[p], countByTopic[topic] = 1, count+1
+			isReserved[p] = 1
+			countByTopic[topic] = count + 1
 		}
 	}
 	s.Partitions = keepHighest(s.Partitions, maxPartitions, func(p *playback.Partition) []int64 {
@@ -108,7 +111,8 @@ func focusEvents(s *playback.Scene) {
 	pattern := func(e *playback.Event) string {
 		return strings.Join(strings.FieldsFunc(e.Text, func(r rune) bool { return !unicode.IsLetter(r) }), " ")
 	}
-	counts, occurrence := map[string]uint{}, map[*playback.Event]uint{}
+	counts := map[string]uint{}
+	occurrence := map[*playback.Event]uint{}
 	limit := 0
 	for i := range s.Events {
 		e := &s.Events[i]
@@ -158,7 +162,8 @@ func countReplicas(n *playback.Node, partitions []playback.Partition) (led, host
 	for i := range partitions {
 		p := &partitions[i]
 		if p.Cluster == n.Cluster && slices.ContainsFunc(p.Replicas, func(r playback.Replica) bool { return r.Broker == n.ID }) {
-			led, hosted = led+whileIn(p.Leader, int64(n.ID)).Peak().Value, hosted+1
+			led += whileIn(p.Leader, int64(n.ID)).Peak().Value
+			hosted++
 		}
 	}
 	return led, hosted
@@ -181,7 +186,8 @@ func keepHighest[T any](items []T, limit int, rank func(*T) []int64) []T {
 
 // orderByRank returns the indexes of the items, the highest rank first.
 func orderByRank[T any](items []T, rank func(*T) []int64) []int {
-	order, ranks := make([]int, len(items)), make([][]int64, len(items))
+	order := make([]int, len(items))
+	ranks := make([][]int64, len(items))
 	for i := range items {
 		order[i], ranks[i] = i, rank(&items[i])
 	}

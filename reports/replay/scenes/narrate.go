@@ -109,7 +109,8 @@ func (n *narrator) mergeChanges() (events []playback.Event) {
 	for _, c := range n.changes {
 		i, found := latest[key{c.sentence, c.plural}]
 		if !found || c.at-groups[i][0].at > n.mergeWindow(&c) {
-			i, groups = len(groups), append(groups, nil)
+			i = len(groups)
+			groups = append(groups, nil)
 			latest[key{c.sentence, c.plural}] = i
 		}
 		groups[i] = append(groups[i], c)
@@ -145,7 +146,8 @@ func describe(group []change) string {
 	}
 	slices.Sort(subjects)
 	subjects = slices.Compact(subjects)
-	names, verb := format.List(subjects), "were"
+	names := format.List(subjects)
+	verb := "were"
 	if len(subjects) == 1 {
 		verb = "was"
 	} else if len(subjects) > maxNamed {

@@ -81,19 +81,22 @@ func describeMemberState(before, after int64) sentence {
 // addLoss adds an event for each period in which records were lost. A short period is described at its
 // end, and a long one at its start.
 func (n *narrator) addLoss(l playback.Loss) {
-	t, maxGap := l.Records, max(1000, n.Scene.End/50)
+	t := l.Records
+	maxGap := max(1000, n.Scene.End/50)
 	for first, i := 0, 0; i < len(t); i++ {
 		if i+1 < len(t) && t[i+1].At-t[i].At <= maxGap {
 			continue
 		}
-		count, at := t[i].Value-t[:first].Last(), t[i].At
+		count := t[i].Value - t[:first].Last()
+		at := t[i].At
 		subject := format.Number(float64(count)) + " records were "
 		if count == 1 {
 			subject = "1 record was "
 		}
 		until := n.clock.Format(at.Duration())
 		if at-t[first].At > 1000 && until != n.clock.Format(t[first].At.Duration()) {
-			subject, at = "Between "+n.clock.Format(t[first].At.Duration())+" and "+until+", "+subject, t[first].At
+			subject = "Between " + n.clock.Format(t[first].At.Duration()) + " and " + until + ", " + subject
+			at = t[first].At
 		}
 		n.addText(at, playback.LossEvent, subject+describeLoss(l.Metric)+".")
 		first = i + 1

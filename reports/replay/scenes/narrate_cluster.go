@@ -25,7 +25,8 @@ func recovery(text string) sentence { return sentence{playback.RecoveryEvent, te
 func (n *narrator) addFaults() {
 	for i := range n.Spec.Faults {
 		f := &n.Spec.Faults[i]
-		traits, words := f.Kind.Traits(), n.Spec.DescribeFault(f)
+		traits := f.Kind.Traits()
+		words := n.Spec.DescribeFault(f)
 		isVisible := traits.StopsTarget && !traits.DestroysData && f.At > 0 && f.Kind != scenario.RackLoss && f.Kind != scenario.GroupSwitchToMirror
 		if isVisible || f.Process != nil {
 			continue

@@ -26,7 +26,9 @@ const sampleNote = "This incident was simulated on a small copy of the cluster. 
 func Build(run *models.Recording, about *result.About, title, note string) playback.Scene {
 	s, clock, maxPoints := run.Scene, about.Clock(), maxPointsPerRun
 	if run.IsSample {
-		clock, maxPoints, note = result.Clock{}, maxPointsPerIncident, note+" "+sampleNote
+		clock = result.Clock{}
+		maxPoints = maxPointsPerIncident
+		note = note + " " + sampleNote
 	}
 	if clock.HasTimeOfDay {
 		s.TimeOfDay = new(playback.MillisOf(clock.StartTimeOfDay))
@@ -83,7 +85,9 @@ func addZones(s *playback.Scene) {
 		}
 		i := slices.IndexFunc(s.Zones, func(z playback.Zone) bool { return z.Cluster == n.Cluster && z.Name == n.Zone })
 		if i < 0 {
-			i, s.Zones, brokersByZone = len(s.Zones), append(s.Zones, playback.Zone{Cluster: n.Cluster, Name: n.Zone}), append(brokersByZone, nil)
+			i = len(s.Zones)
+			s.Zones = append(s.Zones, playback.Zone{Cluster: n.Cluster, Name: n.Zone})
+			brokersByZone = append(brokersByZone, nil)
 		}
 		brokersByZone[i] = append(brokersByZone[i], n)
 	}

@@ -20,7 +20,8 @@ func thin(s *playback.Scene, maxPoints int) {
 		*t = thinTrack(*t, maxPointsPerTrack, s)
 	}
 	const minLimit = 16
-	tracks, limit := tracksOfParts(s), maxPointsPerTrack
+	tracks := tracksOfParts(s)
+	limit := maxPointsPerTrack
 	for ; limit > minLimit; limit -= minLimit {
 		count := 0
 		for _, t := range tracks {
@@ -50,7 +51,8 @@ func thinTrack(t playback.Track, limit int, s *playback.Scene) (out playback.Tra
 	}
 	for first, i := 0, 0; i < len(t); i++ {
 		if i+1 == len(t) || t[i+1].At/width != t[i].At/width {
-			times, first = append(times, t[first:i+1].Peak().At, t[i].At), i+1
+			times = append(times, t[first:i+1].Peak().At, t[i].At)
+			first = i + 1
 		}
 	}
 	slices.Sort(times)

@@ -78,7 +78,8 @@ func (c *Case) Subject(tb testing.TB, metric string) *result.Subject {
 	}
 	s.Wait = c.Set.MeasuredWait(s.Metric, s.Statistic)
 	if s.Wait != nil {
-		s.Metric, s.Run = s.Wait.Metric, s.Wait.Run
+		s.Metric = s.Wait.Metric
+		s.Run = s.Wait.Run
 		return s
 	}
 	m := rerun.MeasureOf(s.Metric, s.Statistic)
@@ -95,7 +96,8 @@ func (c *Case) Subject(tb testing.TB, metric string) *result.Subject {
 
 // SetRunCost makes each extra run report the given work. It returns a counter of these runs.
 func (c *Case) SetRunCost(cost work.Units) *atomic.Int64 {
-	runs, simulate := new(atomic.Int64), c.Rerunner.Simulate
+	runs := new(atomic.Int64)
+	simulate := c.Rerunner.Simulate
 	c.Rerunner.Simulate = func(ctx context.Context, job rerun.Job) (*result.Set, error) {
 		runs.Add(1)
 		set, err := simulate(ctx, job)

@@ -63,7 +63,8 @@ func TestHeavyPacketLossAgreesWithRealKafka(t *testing.T) {
 		for _, f := range []struct{ statistic, metric string }{
 			{"value", "produce.stall"}, {"p50", "produce.latency"}, {"p50", "delivery.latency"}, {"max", "lag.time"},
 		} {
-			got, want := meanOverRuns(t, simulated, f.statistic, f.metric), meanOverRuns(t, measured, f.statistic, f.metric)
+			got := meanOverRuns(t, simulated, f.statistic, f.metric)
+			want := meanOverRuns(t, measured, f.statistic, f.metric)
 			t.Logf("%s: %s of %s is %.1f s, measured %.1f s", name, f.statistic, f.metric, got, want)
 			if !(got >= want/tolerance && got <= want*tolerance) {
 				t.Errorf("%s: %s of %s differs by more than a factor of %g", name, f.statistic, f.metric, tolerance)

@@ -121,7 +121,8 @@ func (b *benchmark) compare(t *testing.T) string {
 	var set, flowSet *result.Set
 	if b.FlowOnly {
 		spec, set = b.simulate(t, "flow")
-		flowSpec, flowSet = spec, set
+		flowSpec = spec
+		flowSet = set
 	} else {
 		spec, set = b.simulate(t, "batch")
 		flowSpec, flowSet = b.simulate(t, "flow", "duration=120s")

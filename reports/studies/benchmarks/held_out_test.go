@@ -86,7 +86,8 @@ func TestCaveatCoversMostHeldOutMeasurements(t *testing.T) {
 			continue
 		}
 		set := predictEmbedded(t, name)
-		predicted, measured := p99Of(t, set, "produce.latency"), p99Of(t, readMeasurement(t, latest[name]), "produce.latency")
+		predicted := p99Of(t, set, "produce.latency")
+		measured := p99Of(t, readMeasurement(t, latest[name]), "produce.latency")
 		total++
 		if bound := objectives.HighestRealLatency(set, predicted, true); measured <= bound {
 			covered++

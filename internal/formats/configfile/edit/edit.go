@@ -200,7 +200,12 @@ func (f *Files) Insert(anchor configfile.Property, name, value string, copiesIn 
 	if parts == nil {
 		return false
 	}
-	before, oldName, separator, quote, rest, ending := parts[1], parts[2], parts[3], parts[4], parts[5], cmp.Or(parts[6], "\n")
+	before := parts[1]
+	oldName := parts[2]
+	separator := parts[3]
+	quote := parts[4]
+	rest := parts[5]
+	ending := cmp.Or(parts[6], "\n")
 	if strings.Contains(oldName, "_") {
 		name = strings.ReplaceAll(name, ".", "_")
 	}

@@ -17,7 +17,8 @@ func FuzzEdit(f *testing.F) {
 		if !utf8.ValidString(anchor) { // The readers decode every file.
 			return
 		}
-		files, at := NewFiles(), configfile.Location{File: name, Line: line}
+		files := NewFiles()
+		at := configfile.Location{File: name, Line: line}
 		files.Open(name, text)
 		files.HasKey(at, anchor)
 		files.Replace(at, "acks", "all", []string{name})

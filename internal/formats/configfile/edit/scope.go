@@ -74,7 +74,8 @@ func (s *Scope) HasOtherUses(file, before, after string, texts map[string]string
 	}
 	offsets, _ := s.findReplacedValues(before, after)
 	return slices.ContainsFunc(offsets, func(offset int) bool {
-		p, isHCL := placeOf(after, offset), isTerraform(file)
+		p := placeOf(after, offset)
+		isHCL := isTerraform(file)
 		names := strings.Fields(p.key)
 		if isHCL { // A map may have a value for each environment.
 			names = append(names, slices.DeleteFunc(slices.Clone(p.context), func(word string) bool { return !s.keys.MatchString(word) })...)
@@ -163,7 +164,8 @@ func placeOf(text string, offset int) place {
 		}
 		return strings.Join(all[len(all)-1][1:], "")
 	}
-	line, before := text[lineStart(text, offset):offset], text[max(0, offset-maxKeyDistance):offset]
+	line := text[lineStart(text, offset):offset]
+	before := text[max(0, offset-maxKeyDistance):offset]
 	placeholder := last(`\$\{([\w.-]+):-?$`, line)
 	if placeholder != "" {
 		line = line[:strings.LastIndex(line, "${")]
@@ -181,7 +183,8 @@ func placeOf(text string, offset int) place {
 // enclosingLines returns the first lines of the indented blocks around an offset, and the line with the resource's kind.
 func enclosingLines(text string, offset int) string {
 	var out strings.Builder
-	start, hasKind := strings.LastIndexByte(text[:offset], '\n')+1, false
+	start := strings.LastIndexByte(text[:offset], '\n') + 1
+	hasKind := false
 	indent := len(text[start:]) - len(strings.TrimLeft(text[start:], " \t-"))
 	for start > 0 && !strings.HasPrefix(text[start:], "---") {
 		end := start
@@ -190,7 +193,8 @@ func enclosingLines(text string, offset int) string {
 		own := end - start - len(line)
 		isKind := !hasKind && own <= indent && (strings.HasPrefix(line, "kind:") || strings.HasPrefix(line, `"kind"`))
 		if isKind || own < indent && strings.TrimSpace(line) != "" && line[0] != '#' {
-			indent, hasKind = own, hasKind || isKind
+			indent = own
+			hasKind = hasKind || isKind
 			out.WriteString(line)
 		}
 	}
@@ -206,7 +210,9 @@ type word struct {
 // findReplacedValues returns the offsets in after of the words that have replaced others. isAligned is false if words
 // were removed, or if others than a setting of the scope and its value were added.
 func (s *Scope) findReplacedValues(before, after string) (offsets []int, isAligned bool) {
-	start, tail := 0, 0 // of the lines that both texts have
+	// of the lines that both texts have
+	start := 0
+	tail := 0
 	for i := 0; i < min(len(before), len(after)) && before[i] == after[i]; i++ {
 		if before[i] == '\n' {
 			start = i + 1
@@ -217,7 +223,8 @@ func (s *Scope) findReplacedValues(before, after string) (offsets []int, isAlign
 			tail = n
 		}
 	}
-	a, b := wordsOf(before[start:len(before)-tail]), wordsOf(after[start:len(after)-tail])
+	a := wordsOf(before[start : len(before)-tail])
+	b := wordsOf(after[start : len(after)-tail])
 	for len(b) > 0 {
 		switch {
 		case len(a) > 0 && a[0].text == b[0].text:
@@ -227,7 +234,9 @@ func (s *Scope) findReplacedValues(before, after string) (offsets []int, isAlign
 		case len(a) == 0:
 			return offsets, false
 		default:
-			offsets, a, b = append(offsets, start+b[0].offset), a[1:], b[1:]
+			offsets = append(offsets, start+b[0].offset)
+			a = a[1:]
+			b = b[1:]
 		}
 	}
 	return offsets, len(a) == 0

@@ -112,7 +112,8 @@ func withoutDuplicates(all []*chart.Dependency) (distinct []*chart.Dependency) {
 
 // explain returns why the chart in a folder cannot be loaded.
 func (l *chartLoader) explain(folder string, err error) *Failure {
-	metadata, values := path.Join(folder, "Chart.yaml"), path.Join(folder, "values.yaml")
+	metadata := path.Join(folder, "Chart.yaml")
+	values := path.Join(folder, "values.yaml")
 	if errors.As(err, new(chart.ValidationError)) {
 		return &Failure{configfile.Location{File: metadata}, err.Error()} // It quotes only names and versions.
 	}
@@ -183,7 +184,8 @@ func (l *chartLoader) recordSources(c *chart.Chart, sourceOf func(template strin
 // release pipelines often set the versions.
 func (l *chartLoader) addDependency(parent, sub *chart.Chart, subPath string) {
 	parent.AddDependency(sub)
-	key, isVendored := sub.Name(), l.isArchive(subPath)
+	key := sub.Name()
+	isVendored := l.isArchive(subPath)
 	for _, d := range parent.Metadata.Dependencies {
 		if d.Name != sub.Name() {
 			continue

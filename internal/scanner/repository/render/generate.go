@@ -50,7 +50,8 @@ func (g *generator) write(indent, prefix string, at yamltree.Position, n *yamltr
 	case n.Kind == yamltree.List:
 		g.writeLine(prefix+" []", at)
 	case n.IsBlock && strings.Contains(strings.TrimSpace(n.Text), "\n"):
-		header, lineAt := " |2-", n.Position
+		header := " |2-"
+		lineAt := n.Position
 		if strings.HasSuffix(n.Text, "\n") {
 			header = " |2"
 		}

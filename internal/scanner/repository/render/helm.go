@@ -133,7 +133,8 @@ func (h *helmRun) collectTemplates(c *chart.Chart, values chartutil.Values, sour
 	c.Templates = nil // The aliases of a chart share the old list.
 	for _, f := range all {
 		t := template{&chart.File{Name: f.Name, Data: f.Data}, f.Data, path.Join(c.ChartFullPath(), f.Name), sources[f]}
-		h.sources[t.name], c.Templates = t.source, append(c.Templates, t.file)
+		h.sources[t.name] = t.source
+		c.Templates = append(c.Templates, t.file)
 		switch {
 		case strings.HasPrefix(path.Base(f.Name), "_"):
 		case !isWanted || path.Base(f.Name) == "NOTES.txt" || strings.HasPrefix(f.Name, "templates/tests/"):

@@ -60,15 +60,18 @@ func (j *HelmfileJob) run(texts map[string]string) response {
 	if h.parse() != nil {
 		return failed(configfile.Location{}, "the syntax of the template is invalid") // The parser's message may quote a secret.
 	}
-	data, changesValues := h.data(), regex.Cached(`\b(?:set|unset|setValueAtPath|\w*[mM]erge\w*) `).MatchString(j.Text)
+	data := h.data()
+	changesValues := regex.Cached(`\b(?:set|unset|setValueAtPath|\w*[mM]erge\w*) `).MatchString(j.Text)
 	for range maxFailures {
 		out := &stepWriter{run: h}
-		out.Lines, h.current = make([]release.TemplateLine, 1), -1
+		out.Lines = make([]release.TemplateLine, 1)
+		h.current = -1
 		switch err := h.root.Execute(out, data); {
 		case out.text.Len() > configfile.MaxBytes:
 			return overLimit("", outputLimit)
 		case err == nil:
-			out.Text, out.Files = out.text.String(), h.files
+			out.Text = out.text.String()
+			out.Files = h.files
 			return response{Output: Output{Template: out.TemplateOutput}}
 		case h.current < 0:
 			return failed(configfile.Location{}, "the template has only definitions")
@@ -92,7 +95,8 @@ func (h *helmfileRun) data() map[string]any {
 }
 
 func (h *helmfileRun) parse() error {
-	tree, trees := parse.New(h.File), map[string]*parse.Tree{}
+	tree := parse.New(h.File)
+	trees := map[string]*parse.Tree{}
 	tree.Mode = parse.SkipFuncCheck // A function such as exec fails only where it is called.
 	if _, err := tree.Parse(h.Text, "", "", trees); err != nil {
 		return err
@@ -184,7 +188,8 @@ func (s *step) disable() {
 	for _, match := range regex.Cached(`\{\{(\$\w+) = `).FindAllStringSubmatch(s.source, -1) {
 		if !strings.Contains(s.source, match[1]+" := ") && !s.isGone {
 			pipe := unknownPipe()
-			pipe.IsAssign, pipe.Decl = true, []*parse.VariableNode{{NodeType: parse.NodeVariable, Ident: match[1:]}}
+			pipe.IsAssign = true
+			pipe.Decl = []*parse.VariableNode{{NodeType: parse.NodeVariable, Ident: match[1:]}}
 			assignments.Nodes = append(assignments.Nodes, &parse.ActionNode{NodeType: parse.NodeAction, Pipe: pipe})
 		}
 	}
@@ -201,7 +206,8 @@ type stepWriter struct {
 
 // Write receives a mark, a text node or the result of an action.
 func (w *stepWriter) Write(p []byte) (int, error) {
-	text, h := string(p), w.run
+	text := string(p)
+	h := w.run
 	if index, isMark := strings.CutPrefix(text, stepMark); isMark {
 		h.current, _ = strconv.Atoi(index) // addSteps has written the number.
 		w.line = h.steps[h.current].line
@@ -275,8 +281,10 @@ func (h *helmfileRun) executeNested(t *gotemplate.Template, data any) (string, e
 	if t == nil || h.depth >= maxDepth {
 		return "", errUnknown
 	}
-	caller, out := h.current, &stepWriter{run: h}
-	out.Lines, h.current = make([]release.TemplateLine, 1), -1
+	caller := h.current
+	out := &stepWriter{run: h}
+	out.Lines = make([]release.TemplateLine, 1)
+	h.current = -1
 	h.depth++
 	err := t.Execute(out, data)
 	h.depth--

@@ -129,7 +129,8 @@ func (j *KustomizeJob) run(texts map[string]string) response {
 }
 
 func (k *kustomizeRun) build(j *KustomizeJob, texts map[string]string) (resmap.ResMap, error) {
-	k.fs, k.sources = &memoryFS{filesys.MakeFsInMemory(), map[string]string{}, map[string]bool{}}, map[string]string{}
+	k.fs = &memoryFS{filesys.MakeFsInMemory(), map[string]string{}, map[string]bool{}}
+	k.sources = map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		k.sources[path.Join(mountPoint, name)] = name
 		k.fs.add(path.Join(mountPoint, name), trimLines(texts[name]))
@@ -204,14 +205,19 @@ func (k *kustomizeRun) restrict(name string) string {
 		k.isPartial = k.isPartial || !isKept
 		return isKept
 	})
-	k.isPartial, k.hasSchema = k.isPartial || len(own.HelmCharts) > 0, k.hasSchema || len(own.OpenAPI) > 0
-	own.HelmCharts, own.HelmGlobals, own.Validators = nil, nil, nil
+	k.isPartial = k.isPartial || len(own.HelmCharts) > 0
+	k.hasSchema = k.hasSchema || len(own.OpenAPI) > 0
+	own.HelmCharts = nil
+	own.HelmGlobals = nil
+	own.Validators = nil
 	own.BuildMetadata = []string{types.OriginAnnotations} // This also keeps the kustomization from being empty.
 	if k.leniency >= withOptionalPatches {
 		k.allowMissingTargets(&own, path.Dir(name))
 	}
 	if k.leniency >= withoutReplacements && len(own.Replicas)+len(own.Replacements)+len(own.Vars) > 0 {
-		own.Replicas, own.Replacements, own.Vars = nil, nil, nil
+		own.Replicas = nil
+		own.Replacements = nil
+		own.Vars = nil
 		at := configfile.Location{File: k.sources[name], Line: cmp.Or(field(root, "replicas").Line, field(root, "replacements").Line, field(root, "vars").Line)}
 		k.ignored = append(k.ignored, Failure{at, "replicas, replacements and vars are ignored, because they may refer to resources that were not built"})
 	}
@@ -225,7 +231,9 @@ func (k *kustomizeRun) allowMissingTargets(own *types.Kustomization, folder stri
 	for _, patch := range own.PatchesStrategicMerge {
 		all = append(all, types.Patch{Path: string(patch), Patch: string(patch)}) // It is either.
 	}
-	all, own.Patches, own.PatchesStrategicMerge = append(all, own.Patches...), nil, nil
+	all = append(all, own.Patches...)
+	own.Patches = nil
+	own.PatchesStrategicMerge = nil
 	for _, patch := range all {
 		if patch.Target != nil {
 			own.Patches = append(own.Patches, patch)

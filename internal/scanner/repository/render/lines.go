@@ -86,14 +86,18 @@ const (
 
 // readLines describes the lines of a text, except comments and blank lines.
 func readLines(file int, text string) (lines []*line) {
-	scopes, current := []scope{{indent: -1}}, &resource{}
-	number, offset := 0, 0
+	scopes := []scope{{indent: -1}}
+	current := &resource{}
+	number := 0
+	offset := 0
 	for raw := range strings.Lines(text) {
 		l := &line{file: file, number: number + 1, offset: offset, text: strings.TrimRight(raw, " \r\n")}
-		number, offset = number+1, offset+len(raw)
+		number++
+		offset += len(raw)
 		content := strings.TrimLeft(l.text, " \t-")
 		if strings.HasPrefix(raw, "---") {
-			scopes, current = []scope{{indent: -1}}, &resource{}
+			scopes = []scope{{indent: -1}}
+			current = &resource{}
 		}
 		isOnlyAction := strings.HasPrefix(content, "{{") && !strings.Contains(content, ":")
 		if strings.TrimSpace(raw) == "" || strings.HasPrefix(content, "#") || len(raw) > maxLineBytes || isOnlyAction {
@@ -117,13 +121,16 @@ func (l *line) describe(scopes []scope, content string) []scope {
 	for len(scopes) > maxScopes || scopes[len(scopes)-1].indent >= outer {
 		scopes = scopes[:len(scopes)-1]
 	}
-	if top := scopes[len(scopes)-1]; dash >= 0 {
+	if dash >= 0 {
+		top := scopes[len(scopes)-1]
 		scopes = append(scopes, scope{indent: outer, path: top.path, words: top.words})
 	}
 	top := &scopes[len(scopes)-1]
-	l.key, l.path = content, top.path
+	l.key = content
+	l.path = top.path
 	if i := strings.IndexAny(content, ":="); i >= 0 {
-		l.key, l.value = strings.Trim(content[:i], ` "'`), strings.Trim(content[i+1:], ` "',`)
+		l.key = strings.Trim(content[:i], ` "'`)
+		l.value = strings.Trim(content[i+1:], ` "',`)
 	}
 	switch {
 	case l.key == "kind" && l.path == "":

@@ -151,9 +151,11 @@ const (
 
 // findSimilar returns the line that most resembles an output line, among those of its source and some others. It may return nil.
 func (t *tracer) findSimilar(out *line, others []*line) (best *line) {
-	source, bestScore := t.sourceOf(out.file), 0
+	source := t.sourceOf(out.file)
+	bestScore := 0
 	for _, in := range slices.Concat(t.byFile[keyInFile{out.key, source}], others) {
-		isEqual, hasAction := in.value == out.value, strings.Contains(in.value, "{")
+		isEqual := in.value == out.value
+		hasAction := strings.Contains(in.value, "{")
 		isPlausible := isEqual || hasAction || len(out.literals) == 0
 		if !isPlausible || in.label != out.label && !strings.Contains(in.label, "{") || t.isOtherResource(in, out, source) {
 			continue
@@ -162,7 +164,8 @@ func (t *tracer) findSimilar(out *line, others []*line) (best *line) {
 			weigh(hasAction && !isEqual, weightOfAction) + weigh(in.path == out.path, weightOfContext) +
 			weigh(in.resource.name == out.resource.name, weightOfContext)
 		if best == nil || score > bestScore || score == bestScore && in.file > best.file { // A later file has precedence.
-			best, bestScore = in, score
+			best = in
+			bestScore = score
 		}
 	}
 	return best
@@ -208,7 +211,8 @@ const maxCandidates = 24
 
 // findCandidates returns the literals in the input that are equal to one in an output line.
 func (t *tracer) findCandidates(out *line) (best []site) {
-	source, words := t.sourceOf(out.file), out.words
+	source := t.sourceOf(out.file)
+	words := out.words
 	if similar := t.origins[out]; similar != nil {
 		words = words.with(similar.text) // It names the values that a template uses.
 	}
@@ -222,7 +226,8 @@ func (t *tracer) findCandidates(out *line) (best []site) {
 			i, _ := slices.BinarySearchFunc(scores, score, func(a, b int) int { return cmp.Compare(b, a) }) // A later file wins a tie.
 			if i < maxCandidates {
 				scores, best = slices.Insert(scores, i, score), slices.Insert(best, i, s)
-				scores, best = scores[:min(len(scores), maxCandidates)], best[:min(len(best), maxCandidates)]
+				scores = scores[:min(len(scores), maxCandidates)]
+				best = best[:min(len(best), maxCandidates)]
 			}
 		}
 	}
@@ -285,7 +290,8 @@ func (t *tracer) confirm(render func(Job) response) {
 		if certain := t.findCertain(l, candidates); certain != nil {
 			t.origins[l] = certain
 		} else {
-			t.origins[l], targets = t.findSimilar(l, nil), append(targets, target{l, id, candidates})
+			t.origins[l] = t.findSimilar(l, nil)
+			targets = append(targets, target{l, id, candidates})
 		}
 	})
 	// The second round changes few literals, in case the first has changed the structure of the output.
@@ -331,7 +337,8 @@ func (t *tracer) apply(changes map[site]string) Job {
 	for i := range job.Files {
 		slices.SortFunc(sites[i], func(a, b site) int { return cmp.Compare(a.offset+a.literal.offset, b.offset+b.literal.offset) })
 		var out strings.Builder
-		text, from := job.Files[i].Text, 0
+		text := job.Files[i].Text
+		from := 0
 		for _, s := range sites[i] {
 			start := s.offset + s.literal.offset
 			out.WriteString(text[from:start] + changes[s])

@@ -39,7 +39,8 @@ func startChild() (*child, error) {
 		return nil, err
 	}
 	cmd := exec.Command(executable, childFlag) //nolint:gosec,noctx // It is this program, and it outlives the context of one job.
-	cmd.Env, cmd.Dir = []string{}, filepath.Dir(executable)
+	cmd.Env = []string{}
+	cmd.Dir = filepath.Dir(executable)
 	stdin, inErr := cmd.StdinPipe()
 	stdout, outErr := cmd.StdoutPipe()
 	if err := errors.Join(inErr, outErr); err != nil {
@@ -90,7 +91,8 @@ func (w *worker) run(ctx context.Context, job Job) response {
 		}
 		w.child = c
 	}
-	request, process := job.encode(), w.child.cmd.Process
+	request := job.encode()
+	process := w.child.cmd.Process
 	limit := maxTime
 	if job.Kustomize == nil {
 		limit = min(limit, baseTime+time.Duration(len(request))*timePerByte)
@@ -99,7 +101,8 @@ func (w *worker) run(ctx context.Context, job Job) response {
 	defer cancel()
 	keepAlive := context.AfterFunc(ctx, func() { _ = process.Kill() }) // It may have ended already.
 	result, running, err := w.child.exchange(request)
-	isLate, cmd := !keepAlive(), w.child.cmd
+	isLate := !keepAlive()
+	cmd := w.child.cmd
 	if isLate || err != nil {
 		w.stop()
 	}

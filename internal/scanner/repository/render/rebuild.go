@@ -82,7 +82,8 @@ func (b *completeBuild) selectFiles(files []File) (before, after []File) {
 	if !slices.EqualFunc(b.files, files, func(x, y File) bool { return x.Path == y.Path }) {
 		return nil, nil
 	}
-	isResource, isNamed := map[string]bool{}, map[string]bool{}
+	isResource := map[string]bool{}
+	isNamed := map[string]bool{}
 	for _, d := range b.result.Documents {
 		isResource[d.Source] = !IsKustomization(d.Source)
 	}

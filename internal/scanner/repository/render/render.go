@@ -127,7 +127,8 @@ func (r *Renderer) IsOutOfTime() bool { return r.spent >= maxTotalTime }
 // Render runs jobs in parallel, and returns their outputs, which must not be changed. It returns an error only
 // if ctx has ended.
 func (r *Renderer) Render(ctx context.Context, jobs []Job) ([]*Output, error) {
-	b, keys := &batch{jobs: jobs, outputs: make([]*Output, len(jobs))}, make([][sha256.Size]byte, len(jobs))
+	b := &batch{jobs: jobs, outputs: make([]*Output, len(jobs))}
+	keys := make([][sha256.Size]byte, len(jobs))
 	for i, job := range jobs {
 		keys[i] = sha256.Sum256(job.encode())
 		b.outputs[i] = r.outputs[keys[i]]
@@ -184,7 +185,8 @@ func (b *batch) take() (index int, ok bool) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	for b.next < len(b.jobs) {
-		index, b.next = b.next, b.next+1
+		index = b.next
+		b.next++
 		b.skipAfterRunaway(index)
 		if b.outputs[index] == nil {
 			return index, true
@@ -197,7 +199,8 @@ func (b *batch) take() (index int, ok bool) {
 // do not use up the time of other charts.
 func (b *batch) skipAfterRunaway(index int) {
 	for i, out := range b.outputs[:index] {
-		own, other := b.jobs[index].Helm, b.jobs[i].Helm
+		own := b.jobs[index].Helm
+		other := b.jobs[i].Helm
 		if out != nil && out.IsOverLimit && own != nil && other != nil && own.Chart == other.Chart {
 			b.outputs[index] = out
 		}

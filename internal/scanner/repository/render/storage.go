@@ -57,7 +57,8 @@ func findEphemeralVolumes(documents []document, lines []*line) (volumes []volume
 		}
 		v := volume{documents[l.file].Source + " " + l.resource.name + l.path, []*line{l}}
 		if i > 0 && l.key == "emptyDir" && lines[i-1].key == "name" && lines[i-1].path == l.path {
-			v.id, v.lines = v.id+" "+lines[i-1].value, append(v.lines, lines[i-1])
+			v.id = v.id + " " + lines[i-1].value
+			v.lines = append(v.lines, lines[i-1])
 		}
 		volumes = append(volumes, v)
 	}

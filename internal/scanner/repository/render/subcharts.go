@@ -26,8 +26,10 @@ func (c archiveCache) retain(texts map[string]string) {
 
 // cloneChart copies the parts of a chart that Helm changes when it processes the dependencies.
 func cloneChart(c *chart.Chart) *chart.Chart {
-	clone, metadata := *c, *c.Metadata
-	metadata.Keywords, metadata.Dependencies = slices.Clone(metadata.Keywords), slices.Clone(metadata.Dependencies)
+	clone := *c
+	metadata := *c.Metadata
+	metadata.Keywords = slices.Clone(metadata.Keywords)
+	metadata.Dependencies = slices.Clone(metadata.Dependencies)
 	for i, d := range metadata.Dependencies {
 		if d != nil {
 			metadata.Dependencies[i] = new(*d)

@@ -35,7 +35,9 @@ func brokerArchive(t *testing.T, replicas string) string {
 
 func TestEarlierJobsDoNotChangeAVendoredChart(t *testing.T) {
 	t.Parallel()
-	three, five, archives := brokerArchive(t, "3"), brokerArchive(t, "5"), archiveCache{}
+	three := brokerArchive(t, "3")
+	five := brokerArchive(t, "5")
+	archives := archiveCache{}
 	for _, c := range []struct{ archive, values, want string }{
 		{three, "{}", "kafka: 3\n"},
 		{three, "ui: {enabled: true}", "kafka: 3\nkafka-ui: 80\n"},

@@ -22,11 +22,14 @@ func rewriteFunctions(text string) string {
 		if !clue.ContainsAny(action, "now", "rand", "uuid", "gen", "keys", "values ", "shuffle", "crypt", "htpasswd", "ago", "required") {
 			return action
 		}
-		depth, filters := 0, map[int]string{} // what follows the current command at each depth
+		// what follows the current command at each depth
+		depth := 0
+		filters := map[int]string{}
 		return tokens.ReplaceAllStringFunc(action, func(token string) string {
 			text, filter := replacementFor(token)
 			if token == "|" || token == ")" || strings.HasSuffix(token, "}}") {
-				text, filters[depth] = filters[depth]+token, ""
+				text = filters[depth] + token
+				filters[depth] = ""
 			}
 			switch {
 			case token == "(":
@@ -92,17 +95,20 @@ func definitionsIn(text []byte) []byte {
 		return nil
 	}
 	var out []byte
-	depth, start := 0, -1
+	depth := 0
+	start := -1
 	for _, at := range regex.Cached(`(?s)\{\{-?\s*(define|block|if|range|with|end)\b.*?\}\}`).FindAllSubmatchIndex(text, -1) {
 		switch keyword := string(text[at[2]:at[3]]); {
 		case keyword == "define" && depth == 0:
-			depth, start = 1, at[0]
+			depth = 1
+			start = at[0]
 		case keyword != "end":
 			depth++
 		default:
 			depth--
 			if depth == 0 && start >= 0 {
-				out, start = append(out, text[start:at[1]]...), -1
+				out = append(out, text[start:at[1]]...)
+				start = -1
 			}
 		}
 	}

@@ -106,7 +106,8 @@ func (p *parser) precedence() int {
 // isActorOperator reports whether the next token is the ! or ? with which Scala sends to an actor. A negation has no
 // space after it.
 func (p *parser) isActorOperator() bool {
-	t, following := p.peek(), p.at(p.next+1)
+	t := p.peek()
+	following := p.at(p.next + 1)
 	return p.is(Scala) && t.isOneOf("! ?") && !t.startsLine && following.kind != endToken && (following.startsLine || following.column > t.column+1)
 }
 
@@ -137,7 +138,8 @@ func (p *parser) operand() *Node {
 	for p.enter() {
 		start := p.next
 		n := p.prefixed()
-		t, first := p.peek(), p.at(start)
+		t := p.peek()
+		first := p.at(start)
 		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index || first.isOneOf("( [") && p.next == p.after(start)
 		isOperand := t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0 || t.kind == numberToken || t.kind == stringToken ||
 			n.Kind == Name && HasWord("const let var default", n.Text) && t.isOneOf("{") || t.isOneOf("@")
@@ -176,7 +178,8 @@ func (p *parser) unary() *Node {
 		p.next += 2
 		return p.postfixed(p.add(&Node{Kind: Number, Text: "-" + p.at(p.next-1).text}), false)
 	case p.peek().isOneOf("<-"):
-		before, operator := p.at(p.next-1), "<-"
+		before := p.at(p.next - 1)
+		operator := "<-"
 		if !p.peek().startsLine && (before.kind == wordToken && !before.isOneOf("case return") || before.isOneOf(") ]")) {
 			operator = "send"
 		}
@@ -250,10 +253,12 @@ func (p *parser) goCollectionType() *Node {
 	for p.peek().isOneOf("[ * map") {
 		p.next = p.after(p.next)
 	}
-	qualifier, name := "", p.peek().text
+	qualifier := ""
+	name := p.peek().text
 	p.next++
 	if p.accept(".") {
-		qualifier, name = name, p.peek().text
+		qualifier = name
+		name = p.peek().text
 		p.next++
 	} else if HasWord("interface struct", name) {
 		p.next = p.after(p.next)
@@ -284,7 +289,8 @@ func (p *parser) postfixed(n *Node, isNew bool) *Node {
 				n = p.name(n)
 			}
 		case t.isOneOf("{") && p.hasInitializer(n, isNew):
-			n, isNew = p.initializer(n), false
+			n = p.initializer(n)
+			isNew = false
 		case t.startsLine:
 			return n
 		case t.isOneOf("("):

@@ -94,7 +94,8 @@ func prepareInput(text string) (string, error) {
 	if len(text) > MaxBytes {
 		return "", errors.New("it is larger than 512 KiB")
 	}
-	input, offset := []byte(text), 0
+	input := []byte(text)
+	offset := 0
 	for line := range strings.Lines(text) {
 		if len(line) > maxLineBytes {
 			return "", errors.New("it has a line of more than 8 KiB")
@@ -111,7 +112,8 @@ func prepareInput(text string) (string, error) {
 // be on one line, and to contain no braces.
 func blankTemplates(text string) string {
 	const maxTemplateBytes = 2 << 10
-	input, isInString := []byte(text), false
+	input := []byte(text)
+	isInString := false
 	for i := 0; i+1 < len(input); i++ {
 		switch c := input[i]; {
 		case c == '\\':
@@ -147,7 +149,11 @@ func lengthBeforeCloser(code string) int {
 
 // convert reads Chroma's tokens. A string includes the code that is interpolated in it.
 func (l *lexer) convert(ctx context.Context, next chroma.Iterator, language Language) error {
-	end, depth, words, inString, inRawString := 0, 0, 0, false, false
+	end := 0
+	depth := 0
+	words := 0
+	inString := false
+	inRawString := false
 	for t := next(); t != chroma.EOF && ctx.Err() == nil; t = next() {
 		start := end
 		end = min(end+len(t.Value), len(l.text))
@@ -243,7 +249,8 @@ func (l *lexer) add(kind tokenKind, end int) {
 func (l *lexer) advance(end int) {
 	for ; l.offset < end; l.offset++ {
 		if l.text[l.offset] == '\n' {
-			l.line, l.lineStart = l.line+1, l.offset+1
+			l.line++
+			l.lineStart = l.offset + 1
 		}
 	}
 }
@@ -284,7 +291,8 @@ func addImpliedBraces(tokens []token, language Language) (out []token) {
 	levels := []indentation{{}}
 	closeBlocks := func(column, line int) {
 		for level := &levels[len(levels)-1]; len(level.blocks) > 0 && level.blocks[len(level.blocks)-1] >= column; {
-			level.blocks, out = level.blocks[:len(level.blocks)-1], append(out, token{kind: symbolToken, text: "}", line: line})
+			level.blocks = level.blocks[:len(level.blocks)-1]
+			out = append(out, token{kind: symbolToken, text: "}", line: line})
 		}
 	}
 	for i, t := range tokens {
@@ -295,7 +303,8 @@ func addImpliedBraces(tokens []token, language Language) (out []token) {
 			closeBlocks(t.column, t.line)
 			levels[len(levels)-1].first = t
 		}
-		level, endsLine := &levels[len(levels)-1], i+1 < len(tokens) && tokens[i+1].startsLine
+		level := &levels[len(levels)-1]
+		endsLine := i+1 < len(tokens) && tokens[i+1].startsLine
 		opensPython := language == Python && t.isOneOf(":") && len(levels) == 1 &&
 			level.first.isOneOf("def class if elif else for while try except finally with async match case")
 		opensScala := language == Scala && t.isOneOf("= :") && endsLine && tokens[i+1].column > level.first.column
@@ -304,7 +313,8 @@ func addImpliedBraces(tokens []token, language Language) (out []token) {
 		}
 		if opensPython || opensScala {
 			out = append(out, token{kind: symbolToken, text: "{", line: t.line, isImplied: true})
-			level.blocks, level.first.text = append(level.blocks, level.first.column), ""
+			level.blocks = append(level.blocks, level.first.column)
+			level.first.text = ""
 		} else if t.isOneOf("( [ {") {
 			levels = append(levels, indentation{first: level.first})
 		}
@@ -324,7 +334,8 @@ func matchBrackets(tokens []token) error {
 		case len(open) == 0:
 			return errMalformed
 		default:
-			tokens[open[len(open)-1]].closer, open = i, open[:len(open)-1]
+			tokens[open[len(open)-1]].closer = i
+			open = open[:len(open)-1]
 		}
 	}
 	if len(open) > 0 {

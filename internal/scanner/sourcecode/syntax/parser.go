@@ -66,7 +66,8 @@ func (p *parser) skippedCalls() map[string]int {
 		name string
 		line int
 	}
-	isParsed, skipped := map[place]bool{}, map[string]int{}
+	isParsed := map[place]bool{}
+	skipped := map[string]int{}
 	for _, n := range p.file.Nodes {
 		if n.Kind == Name || n.Kind == Member || n.Kind == Function {
 			isParsed[place{n.Text, n.Line}] = true
@@ -107,10 +108,15 @@ func (p *parser) is(languages ...Language) bool { return slices.Contains(languag
 
 // add completes a node and makes it the parent of its operands.
 func (p *parser) add(n *Node) *Node {
-	n.File, n.Position, n.Scope, n.Branch, n.Loop = p.file, len(p.file.Nodes), p.scope, p.branch, p.loop
+	n.File = p.file
+	n.Position = len(p.file.Nodes)
+	n.Scope = p.scope
+	n.Branch = p.branch
+	n.Loop = p.loop
 	if n.Line == 0 {
 		last := &p.tokens[max(0, min(p.next, len(p.tokens))-1)]
-		n.Line, n.Column = last.line, last.column
+		n.Line = last.line
+		n.Column = last.column
 	}
 	p.file.Nodes = append(p.file.Nodes, n)
 	if n.Text != "" && (n.Kind == Name || n.Kind == Member || n.Kind == Pair || n.Kind == Function) {
@@ -152,7 +158,10 @@ func (p *parser) group(m mode) []*Node {
 // sequence parses items up to a token, and skips what separates them.
 func (p *parser) sequence(end int, m mode) (items []*Node) {
 	outer := p.state
-	p.end, p.mode, p.isClassBody, p.opensClass = end, m, p.opensClass, false
+	p.end = end
+	p.mode = m
+	p.isClassBody = p.opensClass
+	p.opensClass = false
 	for p.next < end {
 		start := p.next
 		p.inValue = m != statements
@@ -239,9 +248,13 @@ func (p *parser) element() *Node {
 	case p.accept(":"):
 		return p.add(&Node{Kind: Pair, Left: n, Line: first.line, Right: p.expression()})
 	case p.is(CSharp) && n.Kind == Assign && n.Left.Kind == List: // ["key"] = value
-		n.Kind, n.Text = Pair, ""
+		n.Kind = Pair
+		n.Text = ""
 	case p.is(CSharp) && p.mode == members && first.isOneOf("{") && len(n.Items) == 2: // {"key", value}
-		n.Kind, n.Left, n.Right, n.Items = Pair, n.Items[0], n.Items[1], nil
+		n.Kind = Pair
+		n.Left = n.Items[0]
+		n.Right = n.Items[1]
+		n.Items = nil
 	}
 	return n
 }
@@ -249,18 +262,23 @@ func (p *parser) element() *Node {
 // nameFunction gives a lambda the name to which n binds it.
 func (p *parser) nameFunction(n *Node, name string) *Node {
 	if f := n.Right; f != nil && f.Kind == Function && f.Text == "" && name != "" {
-		f.Text, p.file.Named[name] = name, append(p.file.Named[name], f)
+		f.Text = name
+		p.file.Named[name] = append(p.file.Named[name], f)
 	}
 	return n
 }
 
 // declaration parses a parameter, or a field, variable or constant of Go.
 func (p *parser) declaration() *Node {
-	name, tag, pattern, isNamed := -1, -1, -1, false
+	name := -1
+	tag := -1
+	pattern := -1
+	isNamed := false
 	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; =") && (p.next == start || !p.is(Go) || !p.peek().startsLine); {
 		switch t := p.peek(); {
 		case t.kind == wordToken && !isNamed:
-			name, isNamed = p.next, p.is(Go)
+			name = p.next
+			isNamed = p.is(Go)
 		case t.kind == stringToken:
 			tag = p.next
 		case t.isOneOf("{") && name < 0:

@@ -41,11 +41,14 @@ func (p *parser) isUsingDirective() bool {
 
 // caseLabel starts the branch for a case of a switch. Go's may send to a channel or receive from one.
 func (p *parser) caseLabel() {
-	d, previous := &Decision{Labels: map[*Node][]string{}}, p.branch
+	d := &Decision{Labels: map[*Node][]string{}}
+	previous := p.branch
 	if previous != nil && previous.Decision != nil && previous.Decision.IsSwitch {
-		d, p.branch = previous.Decision, previous.Branch
+		d = previous.Decision
+		p.branch = previous.Branch
 	}
-	d.IsSwitch, p.branch = true, d.add(p.add(&Node{Kind: Block}))
+	d.IsSwitch = true
+	p.branch = d.add(p.add(&Node{Kind: Block}))
 	if p.peek().text == "default" {
 		d.Default = p.branch
 	}
@@ -55,7 +58,8 @@ func (p *parser) caseLabel() {
 		d.Labels[previous] = nil
 	}
 	p.next++
-	end, areLiterals := p.next, true
+	end := p.next
+	areLiterals := true
 	for ; p.at(end).kind != endToken && !p.at(end).isOneOf(": -> case"); end = p.after(end) {
 		if t := p.at(end); t.kind == stringToken || t.kind == numberToken && !p.at(end-1).isOneOf("-") {
 			labels = append(labels, strings.Trim(t.text, "\"'`"))
@@ -112,7 +116,8 @@ func (p *parser) alternative(parse func() *Node) *Node {
 
 // keywordExpression parses a construct that starts with a keyword. It returns nil if the next token is none.
 func (p *parser) keywordExpression() *Node {
-	t, following := p.peek(), p.at(p.next+1)
+	t := p.peek()
+	following := p.at(p.next + 1)
 	hasHeader := following.isOneOf("( {") || p.is(Go, Python, Scala)
 	switch {
 	case p.accept("return"):
@@ -204,18 +209,23 @@ func (p *parser) switchBody(subject *Node) *Node {
 func (p *parser) header() (last *Node) {
 	isLoop := p.peek().isOneOf("for foreach")
 	p.next++
-	end, next := p.next, p.next
+	end := p.next
+	next := p.next
 	if p.is(Go, Python) {
 		for end < min(p.end, p.next+maxLookahead) && !p.startsBody(end) {
 			end = p.after(end)
 		}
 		next = end
 	} else if p.peek().isOneOf("(") {
-		end, next, p.next = p.peek().closer, p.after(p.next), p.next+1
+		end = p.peek().closer
+		next = p.after(p.next)
+		p.next++
 	}
 	for i := p.next + 1; isLoop && i < end; i = p.after(i) {
 		if p.at(i).isOneOf("in of : <-") && p.at(i-1).kind == wordToken {
-			p.tokens[i].kind, p.tokens[i].text, isLoop = symbolToken, ":=", false
+			p.tokens[i].kind = symbolToken
+			p.tokens[i].text = ":="
+			isLoop = false
 		}
 	}
 	if items := p.sequence(end, statements); len(items) > 0 {
@@ -251,7 +261,9 @@ func (p *parser) keywordFunction() *Node {
 	if p.is(Go) && p.peek().isOneOf("(") && p.at(following).kind == wordToken && p.at(following+1).isOneOf("(") {
 		p.next = following // the receiver
 	}
-	name, isExtension := "", p.is(Scala) && p.scope == nil // At the top level, Scala 3 mostly has extensions.
+	// At the top level, Scala 3 mostly has extensions.
+	name := ""
+	isExtension := p.is(Scala) && p.scope == nil
 	for p.peek().kind == wordToken || p.peek().isOneOf(". ?. * [") || p.afterTypeArguments(p.next) > p.next {
 		if p.peek().startsLine {
 			break
@@ -284,7 +296,8 @@ func (p *parser) function(name string) *Node {
 	}
 	outer := p.state
 	n := p.add(&Node{Kind: Function, Text: name})
-	p.scope, p.isClassBody = n, false
+	p.scope = n
+	p.isClassBody = false
 	p.next = p.afterTypeArguments(p.next)
 	if p.peek().isOneOf("(") {
 		n.IsExtension = p.is(CSharp) && p.at(p.next+1).isOneOf("this")
@@ -314,7 +327,8 @@ func (p *parser) expressionBody(function *Node) {
 // skipToBody skips result types and superclasses, up to one of the given tokens or the end of the declaration.
 func (p *parser) skipToBody(starts string) {
 	for range maxLookahead {
-		t, before := p.peek(), p.at(p.next-1)
+		t := p.peek()
+		before := p.at(p.next - 1)
 		switch {
 		case t.isOneOf("{") && (before.isOneOf("interface struct") || p.is(TypeScript) && before.isOneOf(": | &")):
 		case t.kind == endToken, t.isOneOf(starts) && (!p.is(Python) || t.isImplied), t.isOneOf(";"), t.isOneOf(",") && p.mode != statements:
@@ -358,7 +372,9 @@ func (p *parser) class() *Node {
 		n.Text = p.peek().text
 		p.next = p.afterTypeArguments(p.next + 1)
 	}
-	p.scope, p.base, p.inValue = p.add(n), "", false
+	p.scope = p.add(n)
+	p.base = ""
+	p.inValue = false
 	p.annotations()
 	p.accept("private internal")
 	p.accept("constructor")
@@ -387,7 +403,8 @@ func (p *parser) stringLiteral() *Node {
 	raw := p.peek().text
 	p.next++
 	quote := max(0, strings.IndexAny(raw, "\"'`"))
-	prefix, text := strings.ToLower(raw[:quote]), strings.Trim(raw[quote:], raw[quote:quote+1])
+	prefix := strings.ToLower(raw[:quote])
+	text := strings.Trim(raw[quote:], raw[quote:quote+1])
 	marker := ""
 	switch {
 	case p.is(Kotlin), p.is(Scala) && prefix != "":
@@ -406,7 +423,8 @@ func (p *parser) stringLiteral() *Node {
 		}
 		var code string
 		if marker == "$" && !strings.HasPrefix(rest, "{") {
-			code, text = rest[:lengthOfWord(rest, false)], rest[lengthOfWord(rest, false):]
+			code = rest[:lengthOfWord(rest, false)]
+			text = rest[lengthOfWord(rest, false):]
 		} else {
 			code, text, _ = strings.Cut(strings.TrimPrefix(rest, "{"), "}")
 		}

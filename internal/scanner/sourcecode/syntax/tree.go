@@ -31,7 +31,8 @@ func (l Language) lexerName() string {
 
 // LanguageOf returns the language of a file, judging by its name.
 func LanguageOf(name string) Language {
-	l, wanted := CSharp, inventory.LanguageOf(name)
+	l := CSharp
+	wanted := inventory.LanguageOf(name)
 	for l.lexerName() != wanted {
 		l--
 	}
@@ -108,7 +109,8 @@ type Decision struct {
 }
 
 func (d *Decision) add(arm *Node) *Node {
-	arm.Decision, d.Arms = d, append(d.Arms, arm)
+	arm.Decision = d
+	d.Arms = append(d.Arms, arm)
 	return arm
 }
 
