@@ -63,7 +63,7 @@ func readScenario(name string) ([]byte, error) {
 	// When compiled to WebAssembly for a browser, there is no file system, and opening a file
 	// returns ErrUnsupported.
 	isMissing := errors.Is(err, fs.ErrNotExist) || errors.Is(err, errors.ErrUnsupported)
-	if info, _ := os.Stat(name); isMissing || info != nil && info.IsDir() {
+	if info, _ := os.Stat(name); isMissing || (info != nil && info.IsDir()) {
 		if builtIn, found := scenarios.ByName(name); found {
 			return builtIn.Source, nil
 		}

@@ -35,7 +35,7 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
-	if set == nil || last != nil && set.Replications < last.Replications { // Fall back to the last completed round if it has more runs; the flow model starts each round from scratch.
+	if set == nil || (last != nil && set.Replications < last.Replications) { // Fall back to the last completed round if it has more runs; the flow model starts each round from scratch.
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
@@ -64,7 +64,7 @@ func runYearlyModelUntilPrecisionReached(ctx, deadlineCtx context.Context, simul
 		set = last // The latest round of runs was interrupted, so use the result of the round before it.
 	}
 	if set != nil {
-		set.Partial = err != nil || timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError
+		set.Partial = err != nil || (timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError)
 	}
 	return set, err
 }

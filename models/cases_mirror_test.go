@@ -38,7 +38,7 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 			lag := metricValuesPerRun(t, set, "lag.time{group=mirror}")
 			generated := metricValuesPerRun(t, set, "records.generated")
 			for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
-				if stopped := delivered == 0 && lag[i] > 25; stopped == fixed || fixed && delivered != generated[i] {
+				if stopped := delivered == 0 && lag[i] > 25; stopped == fixed || (fixed && delivered != generated[i]) {
 					t.Errorf("%s, %v: %v of %v records are read, and the mirror is up to %v s behind", model, overrides, delivered, generated[i], lag[i])
 				}
 			}

@@ -111,7 +111,7 @@ func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string 
 			return requested
 		}
 		keepsBatch := stored == modelname.Batch && CheckBatchModelSupport(spec) == nil
-		needsFlow = needsFlow || model == modelname.Flow && !keepsBatch
+		needsFlow = needsFlow || (model == modelname.Flow && !keepsBatch)
 	}
 	if needsFlow {
 		return modelname.Flow

@@ -70,7 +70,7 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 		for _, name := range names {
 			want := meanOverRuns(t, batch, name)
 			got := meanOverRuns(t, flow, name)
-			if !(math.Abs(got-want) <= 0.2*want) || want == 0 && name == "records.superseded" {
+			if !(math.Abs(got-want) <= 0.2*want) || (want == 0 && name == "records.superseded") {
 				t.Errorf("%q: %s is %.4g in the flow model and %.4g in the batch model", settings, name, got, want)
 			}
 		}

@@ -82,7 +82,7 @@ func TestFlowModelAccuracy(t *testing.T) {
 				compareSteadyStateLag(t, batchResult, flowResult)
 			}
 			for _, m := range comparedMetrics() {
-				if caughtUp && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult) {
+				if (caughtUp && strings.HasPrefix(m.name, "lag.")) || (m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult)) {
 					continue
 				}
 				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)

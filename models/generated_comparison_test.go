@@ -224,7 +224,7 @@ func (c *modelComparison) reportedFactor(name, statistic, bias string) (factor f
 func negligibleHeadlineDifference(m *result.Metric, statistic string) (difference float64, isHeadline bool) {
 	name := withoutLabels(m.Name)
 	isHeadline = strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "records.duplicated.") || name == "produce.stall" ||
-		statistic == "max" && (name == "lag.time" || name == "lag.records")
+		(statistic == "max" && (name == "lag.time" || name == "lag.records"))
 	if m.Unit == "s" {
 		return 5, isHeadline
 	}

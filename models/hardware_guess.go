@@ -63,6 +63,6 @@ func isBottleneck(set *result.Set, spec *scenario.Spec, x result.Overload) bool 
 	isSlowed := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.SlowCPU || f.Kind == scenario.SlowDisk
 	})
-	return len(spec.Faults) == 0 || !isSlowed && isSaturated(metricname.BrokerUtilization) ||
+	return len(spec.Faults) == 0 || (!isSlowed && isSaturated(metricname.BrokerUtilization)) ||
 		plan.PeakUtilization(spec, x.Cluster, x.Broker, x.Resource) >= highRegularUtilization
 }

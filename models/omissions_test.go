@@ -214,7 +214,7 @@ func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 		got := evaluateAtMost(spec, yearly, metric.Name, 0)
 		isQuoted := func(o result.Omission) bool { return strings.Contains(got.Words, o.Reason) }
 		switch hasValue := found && !math.IsNaN(m.Mean); {
-		case got.Verdict == result.Pass && (!found || m.Mean > 0 || !hasValue && m.Kind == result.Count):
+		case got.Verdict == result.Pass && (!found || m.Mean > 0 || (!hasValue && m.Kind == result.Count)):
 			t.Errorf("%s passes as 0, but the flow model has %+v", metric.Name, m)
 		case got.Verdict == result.NoData && hasValue && !slices.ContainsFunc(yearly.Omissions, isQuoted):
 			t.Errorf("%s has no data, with the reason %q", metric.Name, got.Words)

@@ -39,7 +39,7 @@ objectives: [max(under_replicated.time) < 1 h]
 			all, _ := set.Metric("under_replicated.time")
 			warned := set.HasWarning(diag.ReplicasOutOfSync)
 			verdict := objectives.Evaluate(set, spec)[0]
-			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || c.recovering && verdict.Verdict == result.Pass {
+			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || (c.recovering && verdict.Verdict == result.Pass) {
 				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q", model, c.fault, all.Unfinished, set.Warnings, verdict.Words)
 			}
 			if other, found := set.Metric("under_replicated.time{topic=b}"); !found || other.Unfinished.Runs > 0 {

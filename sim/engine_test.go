@@ -74,7 +74,7 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 				t.Fatalf("seed %d, step %d: other events are pending than the twin has", seed, step)
 			}
 			due, ok := e.NextEventTime()
-			if ok != (len(ref.pending) > 0) || ok && due != ref.pending[0].At || !ok && due != Never {
+			if ok != (len(ref.pending) > 0) || (ok && due != ref.pending[0].At) || (!ok && due != Never) {
 				t.Fatalf("seed %d, step %d: NextEventTime = %v, %v", seed, step, due, ok)
 			}
 		}

@@ -15,7 +15,7 @@ const Never Time = math.MaxInt64
 
 // Add returns t + d, or Never if the sum overflows. Never plus any duration is Never.
 func (t Time) Add(d time.Duration) Time {
-	if t == Never || t+Time(d) < t && d > 0 {
+	if t == Never || (t+Time(d) < t && d > 0) {
 		return Never
 	}
 	return t + Time(d)

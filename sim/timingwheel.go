@@ -53,7 +53,7 @@ func slotOf(at uint64) uint64 { return at >> slotDurationBits % (wheelGroupCount
 // tryPush adds an event behind all others that are not later. It returns false if the event is too far
 // in the future or the wheel has no room for it.
 func (w *timingWheel) tryPush(now Time, key eventKey, p eventPayload) bool {
-	if key.at/groupDuration-uint64(now)/groupDuration >= wheelGroupCount || w.firstFree == 0 && !w.grow() {
+	if key.at/groupDuration-uint64(now)/groupDuration >= wheelGroupCount || (w.firstFree == 0 && !w.grow()) {
 		return false
 	}
 	slot := slotOf(key.at)

@@ -72,7 +72,7 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 		if err := yaml.Unmarshal([]byte(b.text), &keys); err != nil {
 			return err.Error()
 		}
-		if b.fileName() != "" && keys["scenario"] == nil || keys["apiVersion"] != nil {
+		if (b.fileName() != "" && keys["scenario"] == nil) || keys["apiVersion"] != nil {
 			return "" // Skip YAML that is not a scenario, such as a CI workflow or a Kubernetes manifest.
 		}
 		writeFileUnder(t, dir, "part.yaml", completeScenarioFragment(b.text, keys, fullScenario))

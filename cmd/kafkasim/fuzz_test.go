@@ -22,7 +22,7 @@ func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", generatedScenarioFile)
 			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet", "--json", "out.json")
 			rejected := errors.Is(err, errScenarioRejected)
-			if rejected != errors.Is(validated, errScenarioRejected) || err != nil && !rejected {
+			if rejected != errors.Is(validated, errScenarioRejected) || (err != nil && !rejected) {
 				t.Errorf("validate: %v; run: %v\n%s\n%s", validated, err, text, output)
 			}
 		})

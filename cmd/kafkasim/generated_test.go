@@ -162,7 +162,7 @@ func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario)
 		}
 		var output strings.Builder
 		code := run(t.Context(), args, strings.NewReader(""), io.Discard, &output)
-		if code != exitInvalidInput && code != exitUsage || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
+		if (code != exitInvalidInput && code != exitUsage) || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
 			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s", args[0], scenario.FeatureNames, code, reason, &output)
 		}
 	}

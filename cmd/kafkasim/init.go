@@ -65,7 +65,7 @@ func (s *session) initCommand() *cobra.Command {
 			text := scenarios.Starter()
 			var err error
 			switch {
-			case len(paths)+len(properties) > 0 && from.isRequested(cmd) || len(paths) > 0 && len(properties) > 0:
+			case (len(paths)+len(properties) > 0 && from.isRequested(cmd)) || (len(paths) > 0 && len(properties) > 0):
 				return usageError(errors.New("use only one of --from, --from-properties and --from-cluster"))
 			case len(paths)+len(properties) > 0:
 				text, err = s.scenarioFromFiles(cmd.Context(), append(paths, properties...), &files, target)

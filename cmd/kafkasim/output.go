@@ -32,7 +32,7 @@ func (w *stickyErrorWriter) Write(p []byte) (int, error) {
 		return 0, w.err
 	}
 	n, err := w.dest.Write(p)
-	if errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.EIO) && isDevice(w.dest) {
+	if errors.Is(err, syscall.EPIPE) || (errors.Is(err, syscall.EIO) && isDevice(w.dest)) {
 		w.isDestClosed = true
 		return len(p), nil
 	}

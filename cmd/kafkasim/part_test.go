@@ -96,7 +96,7 @@ func TestMergeComparesTheCommitsOfVersions(t *testing.T) {
 			}
 		}
 		got := executeWithoutSearch(nil, "merge", "--quiet", paths[0], paths[1])
-		if !strings.Contains(got.stderr, want) || want == "" && got.stderr != "" || (got.stdout == "") != (want == "different versions") {
+		if !strings.Contains(got.stderr, want) || (want == "" && got.stderr != "") || (got.stdout == "") != (want == "different versions") {
 			t.Errorf("%v: got %+v, want %q on stderr", versions, got, want)
 		}
 	}

@@ -323,7 +323,7 @@ func (o *planOptions) parseLocalRetention() (time.Duration, error) {
 		return 0, nil
 	}
 	local, err := quantity.ParseDuration(o.localRetention)
-	if retention, _ := quantity.ParseDuration(o.retention); err == nil && (local <= 0 || o.ingressRate != "" && local > retention) {
+	if retention, _ := quantity.ParseDuration(o.retention); err == nil && (local <= 0 || (o.ingressRate != "" && local > retention)) {
 		err = fmt.Errorf("%s is out of range; it must be greater than 0 and at most --retention", o.localRetention)
 	}
 	return local, err

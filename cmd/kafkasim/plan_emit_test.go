@@ -94,7 +94,7 @@ func checkEmittedSettings(t *testing.T, rules *platform.Rules, written, emitted 
 	for name, value := range emitted {
 		r := rules.Ranges[name]
 		n, _ := strconv.ParseInt(value, 10, 64)
-		if !rules.IsConfigurable(name) || r != (platform.Range{}) && (n < r.Min || r.Max > 0 && n > r.Max) {
+		if !rules.IsConfigurable(name) || (r != (platform.Range{}) && (n < r.Min || (r.Max > 0 && n > r.Max))) {
 			t.Errorf("%s=%s is not allowed", name, value)
 		}
 	}
@@ -151,7 +151,7 @@ func checkDeployment(t *testing.T, rules *platform.Platform, written, emitted de
 	topic := &spec.Topics[0]
 	notes := strings.Join(got.PlatformNotes, "\n")
 	version := c.Version.String()
-	if emitted.version == "" || emitted.version != rules.Versions[version] || version != written.version && !strings.Contains(notes, version) {
+	if emitted.version == "" || emitted.version != rules.Versions[version] || (version != written.version && !strings.Contains(notes, version)) {
 		t.Errorf("%s is simulated and %q is emitted, with the notes %q", version, emitted.version, notes)
 	}
 	checkEmittedSettings(t, &rules.Broker, written.broker, emitted.broker, slices.Concat(c.Settings, c.OtherSettings), notes)

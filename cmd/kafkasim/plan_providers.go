@@ -77,7 +77,7 @@ func (o *planOptions) validateCostFlags() error {
 	const percentage = "%g is out of range; use a percentage from 0 to 99"
 	check(o.discountPercent >= 0 && o.discountPercent <= 99, "discount", percentage, o.discountPercent)
 	check(o.commitmentPercent >= 0 && o.commitmentPercent <= 99, "commitment", percentage, o.commitmentPercent)
-	check(o.compressionRatio == 0 || o.compressionRatio >= 1 && o.compressionRatio <= 100, "compressible", "%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
+	check(o.compressionRatio == 0 || (o.compressionRatio >= 1 && o.compressionRatio <= 100), "compressible", "%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
 	check(slices.Contains([]string{"", emitStrimzi, emitTerraform}, o.emitFormat), "emit", "%q is not valid; use strimzi or terraform", o.emitFormat)
 	check((o.emitFormat == "") == (o.emitDirectory == ""), "emit", "give both a format and a folder, as in --emit strimzi --out deploy")
 	o.checkFlagCombinations(check)

@@ -12,13 +12,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A scenarioText is the unparsed source of a scenario, together with the overrides to apply to it.
@@ -55,7 +55,7 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
 	embedded, isEmbedded := scenarios.ByName(name)
-	isMissing := errors.Is(err, fs.ErrNotExist) || isEmbedded && errors.Is(err, folder.ErrOutside)
+	isMissing := errors.Is(err, fs.ErrNotExist) || (isEmbedded && errors.Is(err, folder.ErrOutside))
 	if info, _ := s.files.root.Stat(name); !isMissing && (info == nil || !info.IsDir()) {
 		return scenarioText{}, fmt.Errorf("cannot read the scenario: %w", err)
 	}

@@ -80,7 +80,7 @@ func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedPara
 	hadJavaCPU := h.JavaClientCPU > 0
 	addParameter := func(name string, before, sd float64, readings int) {
 		c, _ := logScaleParameterByName(name)
-		if !hadGC && strings.HasPrefix(name, "gc_") || !hadJavaCPU && name == "java_client_cpu" {
+		if (!hadGC && strings.HasPrefix(name, "gc_")) || (!hadJavaCPU && name == "java_client_cpu") {
 			before = math.Inf(-1) // Report an initial value of 0 (logarithm -Inf), because the initial profile lacked this parameter.
 		}
 		params = append(params, EstimatedParameter{

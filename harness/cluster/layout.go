@@ -83,7 +83,7 @@ func newLayout(spec *scenario.Cluster) (*clusterLayout, error) {
 func (l *clusterLayout) renumberNodes(brokers, controllers []int) error {
 	for i, id := range slices.Concat(brokers, controllers) {
 		l.nodes[i].id = id
-		if l.nodes[i].isBroker && id > maxBrokers || id >= firstControllerID+maxControllers {
+		if (l.nodes[i].isBroker && id > maxBrokers) || id >= firstControllerID+maxControllers {
 			return fmt.Errorf("the clusters together have more than %d brokers or %d controllers, which is too many for one machine",
 				maxBrokers, maxControllers)
 		}

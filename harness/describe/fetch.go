@@ -169,7 +169,7 @@ func (f *clusterFetcher) explainFirstRequestError(ctx context.Context, err error
 		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
 	var netErr net.Error
-	if errors.As(err, &netErr) && netErr.Timeout() || errors.Is(err, context.DeadlineExceeded) {
+	if (errors.As(err, &netErr) && netErr.Timeout()) || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("the server at %s did not respond to a Kafka request within %v; is it a broker?", f.cluster.BootstrapAddress, brokerTimeout)
 	}
 	if why := login.ExplainAuthError(err); why != "" {

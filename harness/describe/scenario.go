@@ -211,7 +211,7 @@ func sanitizeLine(text string) string {
 // group name in a YAML comment.
 func (w *scenarioWriter) sanitizeName(kind, name string) string {
 	legal := strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r) {
+		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || strings.ContainsRune("._-", r) {
 			return r
 		}
 		return '_'

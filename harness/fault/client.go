@@ -67,7 +67,7 @@ func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	oneGroup := t.Kind == scenario.TargetGroupMember
 	for g := range e.spec.Groups {
 		for m := range e.spec.Groups[g].MaxMembers() {
-			if !oneGroup || g == t.Group && (t.Node == 0 || t.Node == m+1) {
+			if !oneGroup || (g == t.Group && (t.Node == 0 || t.Node == m+1)) {
 				refs = append(refs, ClientRef{SpecIndex: g, MemberNumber: m + 1})
 			}
 		}

@@ -23,7 +23,7 @@ const (
 // CanRun reports whether the set has the program of a library, or the library needs none.
 func (p Programs) CanRun(library scenario.Client) bool {
 	releases := LibraryReleases(library)
-	return len(releases) == 0 || p&releases[0].Program != 0 || library == scenario.Librdkafka && p&librdkafkaOnlyProgram != 0
+	return len(releases) == 0 || p&releases[0].Program != 0 || (library == scenario.Librdkafka && p&librdkafkaOnlyProgram != 0)
 }
 
 // Command returns the command that runs a single program in its container. It takes the path of a

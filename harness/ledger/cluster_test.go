@@ -326,7 +326,7 @@ func TestTimeLagIncludesRecordsThatAreLaterTruncated(t *testing.T) {
 	p.ackSend(4*time.Second+millis(2), kept, 0, 0)
 	for at := time.Duration(0); at < 11*time.Second; at += millis(50) {
 		hw := int64(0)
-		if at > time.Second && at < 3*time.Second || at > 4*time.Second {
+		if (at > time.Second && at < 3*time.Second) || at > 4*time.Second {
 			hw = 1
 		}
 		s.addWatermark(at, 0, 1, hw)

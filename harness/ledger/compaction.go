@@ -39,7 +39,7 @@ func (a *runAnalyzer) restoreCompactedRecords() {
 // offset, the last one is restored, because the others were truncated.
 func (l *finalLog) restore(r *trackedRecord) {
 	other := l.recordAt(r.offset)
-	if r.offset >= l.startOffset && (other == nil || other.isCompacted && other.completedAt < r.completedAt) {
+	if r.offset >= l.startOffset && (other == nil || (other.isCompacted && other.completedAt < r.completedAt)) {
 		l.records[r.offset-l.startOffset] = r
 		r.isCompacted = true
 	}

@@ -188,7 +188,7 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 			until = p.stateIntervals[i+1].startTime
 		}
 		last := s.startTime
-		hasSample := i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
+		hasSample := i == 0 || (!p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch)
 		addSample := func(at scenarioTime) {
 			if hasSample && at-last > longest {
 				longest = at - last

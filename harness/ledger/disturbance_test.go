@@ -143,8 +143,8 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	broker1 := got.seriesValues("network.in{broker=1}")
 	broker2 := got.seriesValues("network.in{broker=2}")
 	for at := range 23 {
-		wantNaN := at == 0 || at > 6 && at <= 18
-		if !math.IsNaN(broker1[at]) != (at > 0) || at > 0 && broker1[at] != 1500 || math.IsNaN(broker2[at]) != wantNaN {
+		wantNaN := at == 0 || (at > 6 && at <= 18)
+		if !math.IsNaN(broker1[at]) != (at > 0) || (at > 0 && broker1[at] != 1500) || math.IsNaN(broker2[at]) != wantNaN {
 			t.Errorf("at point %d broker 1 receives %v, broker 2 %v", at, broker1[at], broker2[at])
 		}
 	}

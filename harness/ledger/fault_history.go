@@ -321,8 +321,8 @@ func (h *faultHistory) isReachable(x, y int, at scenarioTime) bool {
 		if at < c.startTime || at >= c.endTime {
 			continue
 		}
-		if slices.Contains(c.nodeIDsBySide[0], x) && slices.Contains(c.nodeIDsBySide[1], y) ||
-			slices.Contains(c.nodeIDsBySide[0], y) && slices.Contains(c.nodeIDsBySide[1], x) {
+		if (slices.Contains(c.nodeIDsBySide[0], x) && slices.Contains(c.nodeIDsBySide[1], y)) ||
+			(slices.Contains(c.nodeIDsBySide[0], y) && slices.Contains(c.nodeIDsBySide[1], x)) {
 			return x == y
 		}
 	}

@@ -254,8 +254,8 @@ func partitionOf(e *journal.Entry) Partition { return Partition{e.TopicIndex, e.
 func (a *runAnalyzer) memberKillTime(group, member int, file *journal.File) (scenarioTime, bool) {
 	return a.findKillTime(a.lastEntryTime(file), func(f *scenario.Fault) bool {
 		isMember := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group && (f.Target.Node == member || f.Target.Node == 0)
-		return isMember && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.GroupSwitchToMirror) ||
-			f.IsRegionLoss() && a.spec.Groups[group].Location.IsIn(f.Target.Cluster)
+		return (isMember && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.GroupSwitchToMirror)) ||
+			(f.IsRegionLoss() && a.spec.Groups[group].Location.IsIn(f.Target.Cluster))
 	})
 }
 

@@ -150,7 +150,7 @@ func (a *runAnalyzer) firstUnprocessedOffset(p *pollResult, r polledRange) int64
 	log := &a.partitionLedgerOf(r.partition).log
 	isCompacted := a.spec.Topics[r.partition.Topic].Config.IsCompacted()
 	for _, e := range p.processedEntries {
-		if partitionOf(e) == r.partition && (e.Offset == next || isCompacted && log.isCompactedRange(next, e.Offset)) {
+		if partitionOf(e) == r.partition && (e.Offset == next || (isCompacted && log.isCompactedRange(next, e.Offset))) {
 			next = log.skipTransactionMarkers(e.Offset + 1)
 		}
 	}

@@ -221,7 +221,7 @@ func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, can
 // wasAppended reports whether a record has entered a topic along a route, even if it was truncated or deleted later.
 func (a *runAnalyzer) wasAppended(r *trackedRecord, topic int, x *route) bool {
 	if topic == int(r.topicIndex) {
-		return a.isConfirmed(r) && !a.isInAbortedTransaction(int(r.producerIndex), r) || r.timesInLog > 0 && !a.isDestroyed(topic)
+		return (a.isConfirmed(r) && !a.isInAbortedTransaction(int(r.producerIndex), r)) || (r.timesInLog > 0 && !a.isDestroyed(topic))
 	}
 	return slices.ContainsFunc(x.Steps, func(s scenario.Step) bool {
 		return s.Kind == scenario.GroupStep && a.forwardsTo(s.Index, topic) && a.hasForwarded(r, s.Index)
@@ -239,7 +239,7 @@ func (a *runAnalyzer) forwardsTo(group, topic int) bool {
 func (a *runAnalyzer) hasForwarded(r *trackedRecord, group int) bool {
 	g := &a.spec.Groups[group]
 	v := a.lineage.visitOf(r, group)
-	return v.isAcked && g.Delivery != scenario.ExactlyOnce || v.writeCount > 0 && !a.isDestroyed(*g.Forward)
+	return (v.isAcked && g.Delivery != scenario.ExactlyOnce) || (v.writeCount > 0 && !a.isDestroyed(*g.Forward))
 }
 
 // isWaitingInTopic reports whether a group on a route has yet to read a copy of a record in a topic.

@@ -266,7 +266,7 @@ func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) scenarioTime 
 	}
 	last := a.lastEntryTime(file)
 	at, expected := a.findKillTime(last, func(f *scenario.Fault) bool {
-		return f.Kind == scenario.ProducerCrash && f.Target.Producer == p || f.IsRegionLoss() && a.spec.Producers[p].Location.IsIn(f.Target.Cluster)
+		return (f.Kind == scenario.ProducerCrash && f.Target.Producer == p) || (f.IsRegionLoss() && a.spec.Producers[p].Location.IsIn(f.Target.Cluster))
 	})
 	if !expected {
 		a.addDisturbance("producer %s exited unexpectedly at %s", a.spec.Producers[p].Name, last)

@@ -161,7 +161,7 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 				next++
 				continue
 			}
-			if due >= to || due > 9*time.Second && run.withProbability(20) {
+			if due >= to || (due > 9*time.Second && run.withProbability(20)) {
 				break
 			}
 			next++

@@ -71,7 +71,7 @@ func (a *runAnalyzer) isLostWithCluster(topic int, missing uint32) bool {
 			mirrors |= 1 << g
 		}
 	}
-	return missing&mirrors != 0 || mirrors == 0 && missing != 0
+	return missing&mirrors != 0 || (mirrors == 0 && missing != 0)
 }
 
 // regionCounts returns the delays on the link, and the recovery of each group that fails over.

@@ -71,7 +71,7 @@ func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 		for partitionIndex, at := range b.partitions {
 			p := a.partitionLedgerOf(at)
 			s := &b.partitionStates[partitionIndex]
-			if !b.isReading(partitionIndex, a.runEnd) || p.isDestroyed && !p.hasLeader(now) {
+			if !b.isReading(partitionIndex, a.runEnd) || (p.isDestroyed && !p.hasLeader(now)) {
 				continue
 			}
 			hasArrived := s.standby == nil || s.standby.assignedAt <= now

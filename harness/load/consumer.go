@@ -258,7 +258,7 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 func commitErrorCode(response *kmsg.OffsetCommitResponse, index int, requested *kmsg.OffsetCommitRequestTopic, partition int32) int16 {
 	for i := range response.Topics {
 		t := &response.Topics[i]
-		if t.Topic != requested.Topic && (t.Topic != "" || t.TopicID != requested.TopicID && i != index) {
+		if t.Topic != requested.Topic && (t.Topic != "" || (t.TopicID != requested.TopicID && i != index)) {
 			continue
 		}
 		for k := range t.Partitions {

@@ -230,7 +230,7 @@ func TestFailedCommitsAreJournaled(t *testing.T) {
 	startInProcessClient(t, p)
 	f := waitForJournal(t, p.Journal, "a commit fails", hasAtLeastEntries(1, journal.CommitFailed))
 	for _, e := range f.Entries {
-		if e.Kind == journal.OffsetCommitted || e.Kind == journal.CommitFailed && e.ErrorCode != commitRejectionError().Code {
+		if e.Kind == journal.OffsetCommitted || (e.Kind == journal.CommitFailed && e.ErrorCode != commitRejectionError().Code) {
 			t.Errorf("%+v, want the code %d", e, commitRejectionError().Code)
 		}
 	}

@@ -137,7 +137,7 @@ func waitForJournal(t *testing.T, path, what string, cond func([]journal.Entry) 
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		f, err := journal.Read(path)
-		if errors.Is(err, os.ErrNotExist) || err != nil && strings.Contains(err.Error(), "journal: ") && time.Until(end) > 29*time.Second {
+		if errors.Is(err, os.ErrNotExist) || (err != nil && strings.Contains(err.Error(), "journal: ") && time.Until(end) > 29*time.Second) {
 			continue
 		}
 		if err != nil {

@@ -133,7 +133,7 @@ func (p *positionTracker) pendingCommits(advanced []*partitionPosition) (pending
 	pending = map[topicPartition]bool{}
 	for _, pos := range advanced {
 		pending[pos.key] = pos.committedOffset < pos.polledOffset.Offset
-		owned = owned || pending[pos.key] && p.positionByPartition[pos.key] == pos
+		owned = owned || (pending[pos.key] && p.positionByPartition[pos.key] == pos)
 	}
 	return pending, owned
 }

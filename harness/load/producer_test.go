@@ -54,7 +54,7 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 					sent[e.RecordID] = true
 				case journal.RecordAcked:
 					at := log[e.RecordID]
-					if acked[e.RecordID] || !sent[e.RecordID] || len(at) != 1 || at[0].Partition != e.Partition || acks != "0" && at[0].Offset != e.Offset || acks == "0" && e.Offset != -1 {
+					if acked[e.RecordID] || !sent[e.RecordID] || len(at) != 1 || at[0].Partition != e.Partition || (acks != "0" && at[0].Offset != e.Offset) || (acks == "0" && e.Offset != -1) {
 						t.Errorf("acked %+v, in the log at %+v", e, at)
 					}
 					acked[e.RecordID] = true
@@ -191,7 +191,7 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 			r := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "every record has failed", hasAtLeastEntries(len(want), journal.RecordFailed))
 			for _, e := range r.shutDown().Entries {
-				if e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAtUnixNanos != want[e.RecordID]) {
+				if e.Kind == journal.RecordAcked || (e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAtUnixNanos != want[e.RecordID])) {
 					t.Fatalf("%+v, want the code %d", e, test.want)
 				}
 			}

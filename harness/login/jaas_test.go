@@ -27,7 +27,7 @@ func TestParseLoginModuleMatchesKafka(t *testing.T) {
 	} {
 		m, err := parseLoginModule(c.text)
 		got := fmt.Sprint(m.class, " ", m.options)
-		if c.want == "" && err == nil || c.want != "" && (err != nil || got != c.want) {
+		if (c.want == "" && err == nil) || (c.want != "" && (err != nil || got != c.want)) {
 			t.Errorf("%s: %s, %v; want %s", c.text, got, err, c.want)
 		}
 		if err != nil && (strings.Contains(err.Error(), "open") || strings.Contains(err.Error(), "two") || strings.Contains(err.Error(), "ends/")) {

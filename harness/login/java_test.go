@@ -80,7 +80,7 @@ func TestObsoleteTLSVersionsAreSkipped(t *testing.T) {
 		config := &tls.Config{}
 		f.setTLSVersions(config)
 		got := []uint16{config.MinVersion, config.MaxVersion}
-		if want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {
+		if (want == nil && len(f.problems) != 1) || (want != nil && (len(f.problems) > 0 || !slices.Equal(got, want))) {
 			t.Errorf("%s: versions %x and problems %v, want %x", protocols, got, f.problems, want)
 		}
 	}

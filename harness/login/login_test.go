@@ -284,7 +284,7 @@ func TestInvalidSecuritySettingsAreRejected(t *testing.T) {
 		{"config.providers=file\nsecurity.protocol=SASL_SSL\nsasl.mechanism=${file:/a:b}", "client.properties:3: sasl.mechanism"},
 	} {
 		_, err := readProperties(t, c.text)
-		if (err == nil) != (c.prefix == "") || err != nil && !strings.HasPrefix(err.Error(), c.prefix) {
+		if (err == nil) != (c.prefix == "") || (err != nil && !strings.HasPrefix(err.Error(), c.prefix)) {
 			t.Errorf("%s:\ngot %v, want the prefix %q", c.text, err, c.prefix)
 		} else if err != nil {
 			name, _, _ := strings.Cut(strings.ReplaceAll(c.text, store, "STORE"), " required")

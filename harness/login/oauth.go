@@ -34,7 +34,7 @@ func (f *propertiesFile) newTokenSource(options map[string]string) oauthTokenSou
 	case err == nil && tokenURL.Scheme == "file":
 		token := strings.TrimSpace(string(f.readFile(setting, tokenURL.Path)))
 		return func(context.Context) (string, error) { return token, nil }
-	case err != nil || tokenURL.Host == "" || tokenURL.Scheme != "https" && tokenURL.Scheme != "http":
+	case err != nil || tokenURL.Host == "" || (tokenURL.Scheme != "https" && tokenURL.Scheme != "http"):
 		f.addProblem(setting, "must be a URL that begins with https://, http:// or file://")
 		return nil
 	}

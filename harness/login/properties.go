@@ -28,7 +28,7 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 		f.lineNumberBySetting[setting] = line
 		known, suggestion := kafkaconfig.LookupClientSetting(setting)
 		switch {
-		case known && !isSecuritySetting(setting) || isSupportedSetting(setting) || isIgnoredSetting(setting):
+		case (known && !isSecuritySetting(setting)) || isSupportedSetting(setting) || isIgnoredSetting(setting):
 		case known:
 			f.addProblem(setting, "is not supported")
 		case isSecuritySetting(suggestion):
@@ -86,7 +86,7 @@ func isIgnoredSetting(setting string) bool {
 		"sasl.login.retry.", "sasl.oauthbearer.clock.", "sasl.oauthbearer.expected.", "sasl.oauthbearer.jwks.",
 		"sasl.oauthbearer.jwt.validator.class", "sasl.oauthbearer.scope.claim.name", "sasl.oauthbearer.sub.claim.name",
 	}, func(pattern string) bool {
-		return setting == pattern || strings.HasSuffix(pattern, ".") && strings.HasPrefix(setting, pattern)
+		return setting == pattern || (strings.HasSuffix(pattern, ".") && strings.HasPrefix(setting, pattern))
 	})
 }
 

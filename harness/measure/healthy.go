@@ -107,7 +107,7 @@ func (l *liveCluster) waitUntilSafeToStop(ctx context.Context, n *cluster.Node) 
 		isSoleISRMember := false
 		details.EachPartition(func(p kadm.PartitionDetail) {
 			hasOtherISRMember := slices.ContainsFunc(p.ISR, func(id int32) bool { return id != int32(n.ID()) })
-			isSoleISRMember = isSoleISRMember || len(p.Replicas) > 1 && !hasOtherISRMember
+			isSoleISRMember = isSoleISRMember || (len(p.Replicas) > 1 && !hasOtherISRMember)
 		})
 		if err == nil && !isSoleISRMember {
 			return nil

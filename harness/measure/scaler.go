@@ -195,7 +195,7 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		member := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
-		if member || f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetGroupMember {
+		if member || (f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetGroupMember) {
 			return fmt.Sprintf("its autoscaler and fault %d (line %d) would both start and stop members; remove one of them", i+1, f.Line)
 		}
 	}

@@ -29,7 +29,7 @@ func unsupportedShareReason(g *scenario.Group) string {
 		return "reads uncommitted records in the harness; remove share.isolation.level"
 	case f != nil && f.Lasts != scenario.Forever:
 		return "supports only failures that never end; write lasts: forever"
-	case f != nil && (len(f.Pauses) > 0 || f.Then != scenario.BlockAndRetry && f.Then != scenario.SkipRecord):
+	case f != nil && (len(f.Pauses) > 0 || (f.Then != scenario.BlockAndRetry && f.Then != scenario.SkipRecord)):
 		return "releases or rejects a failed record; remove retries, and write on_failure: block or skip"
 	}
 	return ""

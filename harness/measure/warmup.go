@@ -203,7 +203,7 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 			next = next.Add(warmupWindow)
 			w.P95LatencyByWindow = append(w.P95LatencyByWindow, window.takeP95())
 			w.Duration, w.IsLatencyStable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
-			if w.Duration >= maxWarmup || w.Duration >= minWarmup && w.IsLatencyStable {
+			if w.Duration >= maxWarmup || (w.Duration >= minWarmup && w.IsLatencyStable) {
 				return w
 			}
 		}

@@ -36,7 +36,7 @@ type Prometheus struct {
 func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
 	baseURL, err := url.Parse(address)
 	switch {
-	case err != nil || baseURL.Host == "" || baseURL.Scheme != "http" && baseURL.Scheme != "https":
+	case err != nil || baseURL.Host == "" || (baseURL.Scheme != "http" && baseURL.Scheme != "https"):
 		return nil, errors.New("--prometheus takes a URL such as http://prometheus:9090")
 	case baseURL.User != nil || baseURL.RawQuery != "":
 		return nil, errors.New("--prometheus takes a URL without credentials or a query; put the credentials in a file and pass --prometheus-login FILE")

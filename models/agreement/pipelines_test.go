@@ -121,7 +121,7 @@ func (s *pipelineStudy) compare() (differences, broken []string) {
 		}
 		return run
 	}
-	for i := 0; i < screeningRuns || i < confirmingRuns && len(differences) > 0; i++ {
+	for i := 0; i < screeningRuns || (i < confirmingRuns && len(differences) > 0); i++ {
 		s.batch = append(s.batch, check(batchRunner.Run(s.t.Context(), i)))
 		s.flow = append(s.flow, check(flowRunner.Run(s.t.Context(), i)))
 		differences, broken = s.differences(flowModel.Approximations())

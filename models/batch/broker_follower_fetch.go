@@ -26,7 +26,7 @@ func (s *servers) completeReplicaFetches(now sim.Time) {
 		thread := &s.net.fetchers[f]
 		// With no minimum size and no throttle, any new data completes a fetch.
 		anyDataSuffices := s.topology.clusterOf(thread.leader).Config.ReplicaFetchMinBytes <= 1 && s.replicationThrottles == nil
-		if thread.delayedFetch == noMessage || !anyDataSuffices && !s.hasMinFetchBytes(f) {
+		if thread.delayedFetch == noMessage || (!anyDataSuffices && !s.hasMinFetchBytes(f)) {
 			continue
 		}
 		id := thread.delayedFetch
@@ -380,7 +380,7 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		// at that batch's base offset (Partition.appendRecordsToFollowerOrFutureReplica,
 		// truncateFullyAndStartAt).
 		p.fromOffset = min(p.fromOffset, m.logEntries[p.firstEntryIndex].baseOffset)
-		if rep.log.cleaning == nil && rep.log.tiers.prior.Bytes() == 0 || p.fromOffset > 0 { // A log that starts full keeps its older data.
+		if (rep.log.cleaning == nil && rep.log.tiers.prior.Bytes() == 0) || p.fromOffset > 0 { // A log that starts full keeps its older data.
 			rep.log.reset(p.fromOffset)
 		}
 	}

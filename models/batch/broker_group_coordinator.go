@@ -175,7 +175,7 @@ func (s *servers) respondToGroupRequest(now sim.Time, group int, r *groups.Group
 		}
 		g.pendingRequests = append(g.pendingRequests[:k], g.pendingRequests[k+1:]...)
 		call.response = *r
-		if (r.Kind == groups.GroupHeartbeat || r.Kind == groups.JoinGroup && wroteRecord) && (r.Error == groups.NoGroupError || r.Error == groups.RebalanceInProgress) {
+		if (r.Kind == groups.GroupHeartbeat || (r.Kind == groups.JoinGroup && wroteRecord)) && (r.Error == groups.NoGroupError || r.Error == groups.RebalanceInProgress) {
 			s.respondAfterPendingWrites(now, g, id)
 			return
 		}

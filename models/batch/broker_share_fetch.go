@@ -167,7 +167,7 @@ func (s *servers) appendShareRecords(m *message, p *partitionData, rep *replica,
 			if isRemoved {
 				s.cluster.countSupersededRecord(member.groupIndex, p.groupPartition, e.batch, r)
 			}
-			if r < 0 || isRemoved || batch.aborted && member.config.Config.ReadCommitted {
+			if r < 0 || isRemoved || (batch.aborted && member.config.Config.ReadCommitted) {
 				g.sharePartitions[p.groupPartition].Archive(offset)
 				g.updateShareOffsets(p.groupPartition)
 				continue

@@ -57,7 +57,7 @@ func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch
 			rep.inFetchSession = false
 			s.includeInNextFetch(r)
 		}
-		canFetch = canFetch || !rep.skippedByThrottle && !rep.isBackingOff()
+		canFetch = canFetch || (!rep.skippedByThrottle && !rep.isBackingOff())
 	}
 	return canFetch
 }

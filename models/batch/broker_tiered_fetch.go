@@ -20,7 +20,7 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 	f := &s.tiered.fetch
 	cluster := s.topology.clusterOf(rep.broker).Cluster
 	b := int(rep.broker)
-	if f.readCount >= tiered.MaxPartitionsPerFetch(cluster) || maxBytes <= 0 && f.readCount > 0 {
+	if f.readCount >= tiered.MaxPartitionsPerFetch(cluster) || (maxBytes <= 0 && f.readCount > 0) {
 		return from
 	}
 	f.readCount++

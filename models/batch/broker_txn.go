@@ -242,7 +242,7 @@ func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
 // reset, so that the node waits.
 func (s *servers) isUnresponsiveTo(b, from nodeID) bool {
 	p := &s.net.processes[b]
-	return !p.hostUp || p.paused || from != noNode && !s.net.canReach(from, b)
+	return !p.hostUp || p.paused || (from != noNode && !s.net.canReach(from, b))
 }
 
 // canCommitWrites reports whether a leader is running, serving and has enough in-sync replicas to

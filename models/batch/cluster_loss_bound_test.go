@@ -125,8 +125,8 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 		ledAfter := false
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			successor := replicaAt(w, 0, 2)
-			deposed = deposed || w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second)
-			ledAfter = ledAfter || deposed && successor.role == roleLeader && successor.leaderEpoch == second
+			deposed = deposed || (w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second))
+			ledAfter = ledAfter || (deposed && successor.role == roleLeader && successor.leaderEpoch == second)
 		})
 		lost := o.metricValue("records.lost.acked")
 		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost+1, 12_000)

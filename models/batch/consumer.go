@@ -321,7 +321,7 @@ func (cl *clients) releasePartition(now sim.Time, i memberID, groupPartition gro
 	if at < 0 {
 		return
 	}
-	m.mustAbortTxn = m.mustAbortTxn || m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.isOpen
+	m.mustAbortTxn = m.mustAbortTxn || (m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.isOpen)
 	if cl.cluster.consumers.groups[m.groupIndex].ownerByPartition[groupPartition] == i {
 		cl.noteHandover(now, m, groupPartition, isRevoked)
 	}
@@ -405,7 +405,7 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]
 		b := m.fetchSource(o)
-		if !m.canFetch(now, o) || b == o.pendingFetchBroker && b >= 0 {
+		if !m.canFetch(now, o) || (b == o.pendingFetchBroker && b >= 0) {
 			continue
 		}
 		if b < 0 {
@@ -439,7 +439,7 @@ func (m *memberState) markBrokersWithBufferedData() {
 func (m *memberState) canFetch(now sim.Time, o *ownedPartition) bool {
 	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown &&
 		(!o.isConsumptionStopped || now < o.lastFetchEndsAt) && o.positionValidation == positionValidated && o.nextFetchAt <= now &&
-		(m.rules.FetchRetry == clientrules.RetryBroker || o.pendingFetchBroker < 0 && !o.needsLeaderLookup)
+		(m.rules.FetchRetry == clientrules.RetryBroker || (o.pendingFetchBroker < 0 && !o.needsLeaderLookup))
 }
 
 // sendConsumerFetch sends one fetch request to broker b for all fetchable partitions that b serves.

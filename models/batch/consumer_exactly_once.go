@@ -193,7 +193,7 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 		err = groups.UnknownMemberID
 	}
 	hasNoPositions := err == groups.NoGroupError && m.coordinator >= 0 && m.rules.RebalancesInBackground // A rebalance has taken them away.
-	if hasNoPositions || err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance {
+	if hasNoPositions || err == groups.UnknownMemberID || (err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance) {
 		cl.onAtMostOnceCommitDone(now, i, err)
 		return
 	}

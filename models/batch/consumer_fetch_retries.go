@@ -144,7 +144,7 @@ func (cl *clients) updateHeartbeatHold(now sim.Time, i memberID) {
 		return
 	}
 	// A combined poll stands for short records, between which the heartbeats continue.
-	isHeld := m.fetchLoop.isHalted() || !m.isWaitingInPoll && !m.calls.areCombined && !m.hasIdleBroker()
+	isHeld := m.fetchLoop.isHalted() || (!m.isWaitingInPoll && !m.calls.areCombined && !m.hasIdleBroker())
 	cl.holdHeartbeats(now, i, isHeld)
 }
 

@@ -38,7 +38,7 @@ func (cl *clients) forwardPolledRecords(now sim.Time, i memberID) {
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
 		at := m.ownedIndexByPartition[r.groupPartitionIndex]
-		if at < 0 && m.share == nil || m.isExactlyOnce() && !m.stillOwnsPartitionOf(r) {
+		if (at < 0 && m.share == nil) || (m.isExactlyOnce() && !m.stillOwnsPartitionOf(r)) {
 			continue // Skip the record, because its partition was revoked after the poll.
 		}
 		if r.result != forwardedResult || !cl.cluster.addCopyUnlessDuplicate(now, m, r) {
@@ -106,7 +106,7 @@ func (c *cluster) noteHeldRecords(m *memberState) {
 // isBlockedByProducer reports whether a consumer cannot poll because its producer's buffer is full
 // or its transaction is being committed.
 func (cl *clients) isBlockedByProducer(m *memberState) bool {
-	return m.forwardingProducer >= 0 && (cl.cluster.producers[m.forwardingProducer].stateMachine.WaitingRecordCount() > 0 || m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.stage != txnWriting)
+	return m.forwardingProducer >= 0 && (cl.cluster.producers[m.forwardingProducer].stateMachine.WaitingRecordCount() > 0 || (m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.stage != txnWriting))
 }
 
 // onForwardAcked handles the acknowledgement of a batch of forwarded records. Their source offsets

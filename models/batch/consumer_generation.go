@@ -185,7 +185,7 @@ func (cl *clients) onLastFetchReply(now sim.Time, i memberID, o *ownedPartition,
 	m := &cl.cluster.consumers.members[i]
 	p := &cl.net.messages[id].partitions[k]
 	hasData := p.errorCode == fetchOK && p.endEntryIndex > p.firstEntryIndex
-	if o.lastFetchEndsAt <= now || !hasData && p.errorCode == fetchOK {
+	if o.lastFetchEndsAt <= now || (!hasData && p.errorCode == fetchOK) {
 		return
 	}
 	o.lastFetchEndsAt = now

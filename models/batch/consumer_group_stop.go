@@ -25,7 +25,7 @@ func (cl *clients) stopMember(now sim.Time, i memberID) {
 	m.stopStage = finishingLastPoll
 	// Close the consumer at once if it is idle or sleeping in a retry backoff. Spring Kafka
 	// interrupts such a sleep when its listener container stops (ListenerUtils.stoppableSleep).
-	if (!m.isProcessing || m.isSleeping() && len(m.retryBackoffSleep.remainingRecords) == 0) && m.syncCommitID == 0 {
+	if (!m.isProcessing || (m.isSleeping() && len(m.retryBackoffSleep.remainingRecords) == 0)) && m.syncCommitID == 0 {
 		cl.closeMember(now, i)
 	}
 }

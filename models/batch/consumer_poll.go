@@ -224,7 +224,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	m.isWaitingInPoll = true
 	cl.cluster.setActivity(now, m, polling)
 	m.librdkafka.startBatchCall(now)
-	if cl.takeNextPrefetchedRecord(now, i) || m.fetchLoop.isRejected && cl.takeQueuedBatch(now, i) {
+	if cl.takeNextPrefetchedRecord(now, i) || (m.fetchLoop.isRejected && cl.takeQueuedBatch(now, i)) {
 		return
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {

@@ -226,11 +226,11 @@ func (cl *clients) resolveFailedPolledRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	m.polledRecords = slices.DeleteFunc(m.polledRecords, func(r polledRecord) bool {
-		passed := r.result == attemptSentToRetryTopic || r.result == attemptSkipped && m.processingStart.Add(r.finishDelay) <= now
+		passed := r.result == attemptSentToRetryTopic || (r.result == attemptSkipped && m.processingStart.Add(r.finishDelay) <= now)
 		if passed && g.ownerByPartition[r.groupPartitionIndex] == i {
 			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex], r.offset+1)
 		}
-		return passed || r.result.blocksPartition() && !m.stillOwnsPartitionOf(&r)
+		return passed || (r.result.blocksPartition() && !m.stillOwnsPartitionOf(&r))
 	})
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]

@@ -173,7 +173,7 @@ func (m *memberState) isPollFinished(now sim.Time) bool {
 // has ended the poll early, only the commits of its single records count.
 func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
 	m := &cl.cluster.consumers.members[i]
-	if !m.calls.impliesCommits || !isFinished && m.calls.commitsPerBatch || !m.awaitsCommitFirst() && !cl.isUndisturbed(m) {
+	if !m.calls.impliesCommits || (!isFinished && m.calls.commitsPerBatch) || (!m.awaitsCommitFirst() && !cl.isUndisturbed(m)) {
 		return false
 	}
 	g := &cl.cluster.consumers.groups[m.groupIndex]
@@ -258,7 +258,7 @@ func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.
 func (cl *clients) abandonCommit(now sim.Time, i memberID, err groups.GroupError) bool {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.groupIndex]
-	hasLostCoordinator := err == groups.NotCoordinator || m.coordinator < 0 && cl.hasBrokerExited(m.node, m.calls.coordinator, m.coordinatorIncarnation)
+	hasLostCoordinator := err == groups.NotCoordinator || (m.coordinator < 0 && cl.hasBrokerExited(m.node, m.calls.coordinator, m.coordinatorIncarnation))
 	if m.rules.DropsRecordOfFailedCommit && err != groups.NoGroupError && hasLostCoordinator {
 		m.syncCommitID = 0
 		cl.rewindToCommitted(now, i)

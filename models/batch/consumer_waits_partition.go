@@ -73,7 +73,7 @@ func (cl *clients) scanPartitions(now sim.Time, group int) {
 	c := cl.cluster
 	g := &c.consumers.groups[group]
 	isArchiving := c.metrics.samplingTickCount%ticksPerArchive == 0
-	if !g.waits.needsScan && !isArchiving || cl.explainsOnlyStalls() {
+	if (!g.waits.needsScan && !isArchiving) || cl.explainsOnlyStalls() {
 		return
 	}
 	g.waits.needsScan = false

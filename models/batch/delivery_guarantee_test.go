@@ -75,7 +75,7 @@ func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopi
 	o := s.run(0)
 	copies, maxCopies := committedCopyCounts(&s.runner.world)
 	missing = int(o.metricValue("records.generated")) - len(copies)
-	if delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
+	if (delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0)) || (delivery != "at_most_once" && missing > 0) {
 		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, maxCopies, o.metricValue("records.duplicated.consumed"), a.yaml())
 	}
 	return maxCopies, missing
@@ -141,7 +141,7 @@ func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 					lost++
 				}
 			}
-			if delivery == "at_least_once" && duplicated == 0 || delivery == "at_most_once" && lost == 0 {
+			if (delivery == "at_least_once" && duplicated == 0) || (delivery == "at_most_once" && lost == 0) {
 				t.Errorf("of %s no run doubled (%d) or lost (%d) anything", delivery, duplicated, lost)
 			}
 		})

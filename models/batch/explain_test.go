@@ -24,7 +24,7 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	all := func() bool {
 		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool { return countExplanations(counts, metric) == 0 })
 	}
-	for seed := uint64(1000); seed < uint64(1000+minSeeds) || seed < uint64(1000+maxSeeds) && !all(); seed++ {
+	for seed := uint64(1000); seed < uint64(1000+minSeeds) || (seed < uint64(1000+maxSeeds) && !all()); seed++ {
 		checkExplanationsForSeed(t, seed, counts)
 	}
 	t.Logf("%v", counts)

@@ -75,7 +75,7 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 	}
 	a := &inj.faults.progressByFault[i]
 	a.started = true
-	if f.Kind == scenario.RackLoss || f.IsRegionLoss() && len(inj.topology.clusters) > 1 {
+	if f.Kind == scenario.RackLoss || (f.IsRegionLoss() && len(inj.topology.clusters) > 1) {
 		inj.crashClientsInZone(now, i)
 	}
 	if f.Kind == scenario.NodeLoss {

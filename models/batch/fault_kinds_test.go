@@ -45,7 +45,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 	baseline := observe(t, "")
 	for _, kind := range scenario.AllFaultKinds() {
 		scope := kind.Traits().Scope
-		if scope == scenario.AffectsProducerRouting || kind.MovesReplicas() && !kind.Traits().StopsTarget { // Skip producer routing faults, which need the flow model, and reassignments, which fault_reassign_test.go covers.
+		if scope == scenario.AffectsProducerRouting || (kind.MovesReplicas() && !kind.Traits().StopsTarget) { // Skip producer routing faults, which need the flow model, and reassignments, which fault_reassign_test.go covers.
 			continue
 		}
 		if kind == scenario.ObjectStoreOutage { // It needs a tiered topic; see models/tiered_test.go.

@@ -152,7 +152,7 @@ func (inj *injector) remoteClientsIn(cluster int) (clients []nodeID) {
 		if i := inj.memberOf(n); i >= 0 && t.members[i].producer >= 0 {
 			region = t.nodes[inj.producerNode(t.members[i].producer)].region
 		}
-		if region.index == cluster && (region != t.clusterOf(n) || region != t.nodes[n].coordinating && t.nodes[n].coordinating != nil) {
+		if region.index == cluster && (region != t.clusterOf(n) || (region != t.nodes[n].coordinating && t.nodes[n].coordinating != nil)) {
 			clients = append(clients, n)
 		}
 	}

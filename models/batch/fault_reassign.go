@@ -65,7 +65,7 @@ func (inj *injector) addReplicaTransfer(now sim.Time, m replicaTransfer, task ta
 	inj.faults.operationStats.Reassignments = append(inj.faults.operationStats.Reassignments, task)
 	for p := range inj.topology.partitions {
 		id := kafka.PartitionID(p)
-		if m.replacedBroker < 0 && m.newAssignments[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0 {
+		if (m.replacedBroker < 0 && m.newAssignments[p] != nil) || (m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0) {
 			m.pendingPartitions = append(m.pendingPartitions, id)
 			if m.limiter != nil {
 				m.limiter.Add(p, m.oldAssignments[p], m.newAssignments[p])
@@ -88,7 +88,7 @@ func (inj *injector) pollReplicaTransfers(now sim.Time) {
 		} else {
 			inj.advanceReassignment(now, m, inj.faults.replicaTransfers[:i])
 		}
-		if !m.started || len(m.pendingPartitions) > 0 || m.replacedBroker >= 0 && !(m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(m.replacedBroker)) {
+		if !m.started || len(m.pendingPartitions) > 0 || (m.replacedBroker >= 0 && !(m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(m.replacedBroker))) {
 			continue
 		}
 		inj.finishReplicaTransfer(now, m)

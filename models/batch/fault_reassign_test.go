@@ -103,7 +103,7 @@ func TestFullDiskStopsBroker(t *testing.T) {
 	t.Parallel()
 	s := reassignmentScenario("hardware: {profile: m7g.xlarge, disk: 100 MB}", "").newRunner(t)
 	assertBetween(t, "disk.full.after", s.run(0).metricValue("disk.full.after"), 24.8, 25.2)
-	if w := &s.runner.world; w.net.processes[0].up && w.net.processes[1].up || !w.net.processes[2].up {
+	if w := &s.runner.world; (w.net.processes[0].up && w.net.processes[1].up) || !w.net.processes[2].up {
 		t.Error("full brokers run, or an empty one does not")
 	}
 }

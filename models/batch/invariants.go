@@ -152,7 +152,7 @@ func (w *world) checkISRMembership(p kafka.PartitionID) {
 		if inISR && w.cluster.controlPlane.brokerRegistrations[id-1].fenced && !w.canElectFencedLeader(p) {
 			w.failInvariant("%s: broker %d is fenced and in the ISR", w.partitionName(p), w.topology.serverID(nodeID(id)-1))
 		}
-		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || inISR && w.cluster.isServingWithRegisteredEpoch(nodeID(id)-1))
+		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || (inISR && w.cluster.isServingWithRegisteredEpoch(nodeID(id)-1)))
 	}
 	if fullyReplicated { // Reset the count of lost replicas, because every replica now has all committed records.
 		c := &w.cluster.metrics.invariantCheckState.replicaLosses[p]

@@ -89,7 +89,7 @@ func (w *world) settle(c *outcomeCounts, x *finalPlace) {
 // isDestroyed reports whether a range with the given verdict in its own topic was lost with its cluster. Of a destroyed
 // cluster's log, only such records count as truncated, unless they are written again. Other truncations count by batch.
 func (w *world) isDestroyed(x *finalPlace, v *verdict) bool {
-	return v.outcome == eventlog.LostAcked && (x.isInLog() || w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way))
+	return v.outcome == eventlog.LostAcked && (x.isInLog() || (w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)))
 }
 
 func (w *world) countDestroyed(c *outcomeCounts, x *finalPlace, v *verdict) {
@@ -223,7 +223,7 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 	isFollowed := w.topology.topics[topic].tracksRecords && w.preparedScenario.routes.byProducer != nil
 	v := &w.cluster.metrics.partitions[p]
 	isIntact := w.cluster.destroyedAt(p) == sim.Never
-	isDelivered := (!hasSubscribers && isIntact || hasSubscribers && v.undeliveredRecords == 0 && !v.hasMovedBatches) && w.trafficRecorder == nil && !isFollowed
+	isDelivered := ((!hasSubscribers && isIntact) || (hasSubscribers && v.undeliveredRecords == 0 && !v.hasMovedBatches)) && w.trafficRecorder == nil && !isFollowed
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
 		if b.outcome == batchFromGroupCoordinator {

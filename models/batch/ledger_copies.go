@@ -56,8 +56,8 @@ func (f *extraCopyFinder) mayHaveExtraCopies(original recordID) bool {
 	l := &f.cluster.lineage
 	for id := original; id != noRecord; id = l.links[id].newestCopy {
 		batch := f.finalPlaces[id].batch
-		if l.links[id].olderCopy != noRecord || id != original && l.links[id].group == noGroup ||
-			batch != noBatch && f.cluster.batches[batch].occurrencesInFinalLog > 1 {
+		if l.links[id].olderCopy != noRecord || (id != original && l.links[id].group == noGroup) ||
+			(batch != noBatch && f.cluster.batches[batch].occurrencesInFinalLog > 1) {
 			return true
 		}
 	}
@@ -73,7 +73,7 @@ func (f *extraCopyFinder) appearances(id recordID) int32 {
 	topic := int(link.topic)
 	group := int(link.group)
 	if batch == noBatch || f.topology.isRetryTopic(topic) ||
-		f.route != nil && (!f.route.hasTopic(topic) || group != noGroup && !f.route.hasGroup(group)) {
+		(f.route != nil && (!f.route.hasTopic(topic) || (group != noGroup && !f.route.hasGroup(group)))) {
 		return 0
 	}
 	b := &f.cluster.batches[batch]

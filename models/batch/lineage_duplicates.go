@@ -123,7 +123,7 @@ func (p *topology) causeOfJoin(now sim.Time, earlier, later inflow) duplicateCau
 // dropsDuplicate reports whether a group ignores a duplicate because of its deduplicate key.
 func (p *topology) dropsDuplicate(group int, cause duplicateCause) bool {
 	g := &p.spec.Groups[group]
-	return g.IgnoresRereads() || g.IgnoresUpstreamDuplicates() && !cause.isRereadBy(p.groups[group].scenarioIndex)
+	return g.IgnoresRereads() || (g.IgnoresUpstreamDuplicates() && !cause.isRereadBy(p.groups[group].scenarioIndex))
 }
 
 // countDuplicates counts records that a group has processed before, and reports whether the group dropped them.

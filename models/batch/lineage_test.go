@@ -271,8 +271,8 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		// A step that loses one of two copies loses no record, but leaves fewer duplicates.
 		canLoseCopy := strings.Contains(s.consumersYAML, "at_most_once") || strings.Contains(s.producersYAML, "acks: 1") ||
 			r.metricValue("records.in_flight_at_end") > 0
-		if path.Lost() != lostByProducer || endsInGroup && path.Duplicated != r.consumed("last") ||
-			created-deduplicated < path.Duplicated || !canLoseCopy && created-deduplicated != path.Duplicated {
+		if path.Lost() != lostByProducer || (endsInGroup && path.Duplicated != r.consumed("last")) ||
+			created-deduplicated < path.Duplicated || (!canLoseCopy && created-deduplicated != path.Duplicated) {
 			t.Errorf("seed %d: the path has %+v, the producer lost %g, and the last group has %g duplicates\n%s",
 				seed, *path, lostByProducer, r.consumed("last"), s.yaml())
 		}

@@ -76,7 +76,7 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 				t.Errorf("%s, replication %d: %d partitions fenced, a new leader known: %v", client, n, fenced, learnedLeader)
 			}
 		}
-		if first < 3 || client == "franz-go" && first < 5 {
+		if first < 3 || (client == "franz-go" && first < 5) {
 			t.Errorf("%s: a message of kind %d tells the new leader in %d of 6 replications", client, wantKind, first)
 		}
 	}

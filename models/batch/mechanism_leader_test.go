@@ -163,7 +163,7 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 			case truncated > 0 && fetches == 0 && !r.isBackingOff() && !r.inNextFetch:
 				fetches = e.At // The follower has now sent its first fetch for the partition since the truncation.
 			}
-			asleep = asleep || r.inPartitionErrorBackoff && r.leaderEpoch == 1
+			asleep = asleep || (r.inPartitionErrorBackoff && r.leaderEpoch == 1)
 			end = r.log.endOffset
 		})
 		if truncated == 0 || fetches == 0 {

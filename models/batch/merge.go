@@ -191,7 +191,7 @@ func (w *world) settleBatches() {
 			continue
 		}
 		b := &c.batches[id]
-		if b.producer < 0 || b.outcome == batchPending || b.appendCount > 0 && !b.deletedByRetention ||
+		if b.producer < 0 || b.outcome == batchPending || (b.appendCount > 0 && !b.deletedByRetention) ||
 			w.topology.topics[c.producers[b.producer].topicIndex].tracksRecords || c.transactions.containsBatch(b) {
 			continue
 		}

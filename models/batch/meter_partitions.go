@@ -352,7 +352,7 @@ func (m *partitionMeter) haveConsumersRecovered(w *world) bool {
 			// truncation yet.
 			position := w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition))
 			rep, hasLeader := w.cluster.leaderOf(read.partition)
-			if position < m.recoveryTargetOffsets[read.partition] || hasLeader && position > rep.log.endOffset {
+			if position < m.recoveryTargetOffsets[read.partition] || (hasLeader && position > rep.log.endOffset) {
 				return false
 			}
 		}

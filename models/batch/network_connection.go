@@ -125,7 +125,7 @@ func (n *network) isLostWithOrphanedSocket(m *message) bool {
 		return false
 	}
 	c := &n.connections.all[m.conn]
-	c.isAborted = c.isAborted || c.closed && m.exceedsOrphanTimeout
+	c.isAborted = c.isAborted || (c.closed && m.exceedsOrphanTimeout)
 	return c.isAborted
 }
 

@@ -381,7 +381,7 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 		// Mark the batch as aborted if its producer was fenced. Also check the batch's own epoch,
 		// because one response can fail several batches and the application may have started a new
 		// transaction after the first failure.
-		if e.Outcome != producer.OutcomeSplit && (cl.isProducerFenced(i) || e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b)) {
+		if e.Outcome != producer.OutcomeSplit && (cl.isProducerFenced(i) || (e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b))) {
 			cl.onProducerFenced(now, i, b)
 		}
 	}
@@ -537,7 +537,7 @@ func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, respon
 	for b := range cl.topology.clusterOf(responder).brokerNodes() {
 		p := &cl.cluster.producers[i]
 		inc := p.connectedIncarnationByBroker[b]
-		isDead := inc == closedByBroker || inc != notConnected && cl.net.processes[b].lastDeadIncarnation >= inc
+		isDead := inc == closedByBroker || (inc != notConnected && cl.net.processes[b].lastDeadIncarnation >= inc)
 		if isDead && !cl.isBrokerInMetadata(responder, b) && cl.wouldMissDisconnect(i, b) {
 			cl.closeProducerConnection(i, b)
 			cl.logProducerDisconnect(now, i, b, false)

@@ -80,7 +80,7 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 // hasStreamPerPartition reports whether the ranges of a producer are drawn for each partition separately. That includes
 // round robin, whose partitions then get Poisson arrivals instead of every nth record.
 func hasStreamPerPartition(p *scenario.Producer) bool {
-	return p.Keys.Count > 0 || p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin
+	return p.Keys.Count > 0 || (p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin)
 }
 
 // partitionsWrittenAtOnce returns for how many partitions of its first topic a producer instance fills batches at a time.

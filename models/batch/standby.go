@@ -94,7 +94,7 @@ func (c *cluster) canReadAllPartitions(group int) bool {
 	for k, x := range info.partitions[:info.nonRetryPartitionCount] {
 		canRead := func(m *memberState) bool {
 			at := m.ownedIndexByPartition[k]
-			hasPosition := m.share != nil || at >= 0 && m.ownedPartitions[at].fetchOffset >= 0
+			hasPosition := m.share != nil || (at >= 0 && m.ownedPartitions[at].fetchOffset >= 0)
 			return hasPosition && c.isUpAndNotPaused(m.node) && c.canUseLeader(m.node, x.partition)
 		}
 		switch owner := g.ownerByPartition[k]; {

@@ -208,7 +208,7 @@ func (c *cluster) handOverToStandby(x *groupFailover) {
 // cluster. It will never read the record there, so only a copy on the standby can still deliver it.
 func (w *world) verdictAfterFailover(x *finalPlace, group int, v verdict) verdict {
 	departure := w.cluster.groupDepartureOf(group)
-	if departure == nil || v.outcome != eventlog.InFlight && v.outcome != eventlog.LostAcked && v.outcome != eventlog.LostUnconfirmed {
+	if departure == nil || (v.outcome != eventlog.InFlight && v.outcome != eventlog.LostAcked && v.outcome != eventlog.LostUnconfirmed) {
 		return v
 	}
 	if v.outcome == eventlog.InFlight && x.isInLog() && departure.resumedAt != sim.Never {

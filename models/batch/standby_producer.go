@@ -110,7 +110,7 @@ func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
 	}
 	isMoving := topic != r.active.topic
 	// Any healthy write is silent for a moment. Without a failover, a silence is an outage only if no partition is available.
-	isOutage := !hasWritable && (isMoving || now.Sub(r.silentSince) > metricSampleInterval) || r.isOnStandby
+	isOutage := (!hasWritable && (isMoving || now.Sub(r.silentSince) > metricSampleInterval)) || r.isOnStandby
 	if r.silentSince != sim.Never && isOutage && r.openOutage() == nil {
 		o := &primaryOutage{tally.Recovery{
 			FailedAt: timeSinceScenarioStart(r.silentSince), ProducersResumeAt: scenario.Forever, ConsumersResumeAt: scenario.Forever,

@@ -104,7 +104,7 @@ func (c *cluster) missingRecordsOf(b *batchState, t takeover, failedAt sim.Time,
 	for x := b.firstRecord; x >= 0; x = c.records[x].nextInBatch {
 		original := l.originalOf(x)
 		hasFamily := l.hasFamily(x)
-		if hasFamily && isCopied[original] || l.isSentAgain(x) {
+		if (hasFamily && isCopied[original]) || l.isSentAgain(x) {
 			continue
 		}
 		created := c.records[original].evenTimes

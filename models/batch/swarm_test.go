@@ -231,8 +231,8 @@ func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 	for _, b := range guarantee.Bounds(spec) {
 		for i := range run.Observations {
 			o := &run.Observations[i]
-			exceeded := o.Name == b.Metric && b.IsExceededBy(o.Value) ||
-				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalCountStdDev(spec, b.Value))
+			exceeded := (o.Name == b.Metric && b.IsExceededBy(o.Value)) ||
+				(o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalCountStdDev(spec, b.Value)))
 			if o.Observed && exceeded {
 				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v", o.Name, o.Value, b.Value, b.Terms)
 			}

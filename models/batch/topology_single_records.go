@@ -23,7 +23,7 @@ func (p *topology) mustTrackRecords(topic int) bool {
 		return true
 	}
 	for i := range spec.Producers {
-		if x := &spec.Producers[i]; x.Sessions != nil || x.Topic == topic && (p.isGroupWriter(i) || x.HasOutbox) {
+		if x := &spec.Producers[i]; x.Sessions != nil || (x.Topic == topic && (p.isGroupWriter(i) || x.HasOutbox)) {
 			return true
 		}
 	}

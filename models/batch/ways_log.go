@@ -76,7 +76,7 @@ func failureWay(outcome producer.DeliveryOutcome) way.Way {
 
 // isOversized reports whether a batch, or a record that has none, failed because of its size.
 func (c *cluster) isOversized(id batchID, outcome producer.DeliveryOutcome) bool {
-	return outcome == producer.OutcomeTooLarge || id != noBatch && c.batches[id].lossWay == way.BatchTooLarge
+	return outcome == producer.OutcomeTooLarge || (id != noBatch && c.batches[id].lossWay == way.BatchTooLarge)
 }
 
 // noteBatchDone notes how a batch failed, if it did.
@@ -135,7 +135,7 @@ func (c *cluster) endOfLog(l *replicaLog) logEnd {
 
 // reaches reports whether the log extended to the latest append of a batch.
 func (e logEnd) reaches(id batchID, b *batchState) bool {
-	return id == e.batch || b.newestLeaderEpoch < e.epoch || b.newestLeaderEpoch == e.epoch && b.newestLeaderAppendAt < e.appendedAt
+	return id == e.batch || b.newestLeaderEpoch < e.epoch || (b.newestLeaderEpoch == e.epoch && b.newestLeaderAppendAt < e.appendedAt)
 }
 
 // A logEvent is an election, or the loss of a replica's data.

@@ -95,7 +95,7 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 			}
 			sum.LeaderlessTime += x.leaderlessTime
 			sum.UnderReplicatedTime += x.underReplicatedTime
-			sum.HasRecoveringReplica = sum.HasRecoveringReplica || x.UnderReplicated && w.isWaitingForReplicaToRejoin(int(topic.firstPartition)+p, returning)
+			sum.HasRecoveringReplica = sum.HasRecoveringReplica || (x.UnderReplicated && w.isWaitingForReplicaToRejoin(int(topic.firstPartition)+p, returning))
 			sum.UnderMinISRTime += x.underMinISRTime
 			sum.UnavailableTime += x.unavailableTime
 		}
@@ -114,7 +114,7 @@ func (w *world) brokersThatCanRejoinISR() []bool {
 	for i := range w.injector.faults.progressByFault {
 		a := &w.injector.faults.progressByFault[i]
 		f := &w.topology.spec.Faults[i]
-		if a.started && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1) {
+		if a.started && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || (f.Kind == scenario.NetworkLoss && f.Loss >= 1)) {
 			return make([]bool, w.topology.brokerCount) // Assume that no broker can rejoin, because a permanent network fault may isolate any of them.
 		}
 		for _, n := range a.affectedNodes {

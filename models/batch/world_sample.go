@@ -56,7 +56,7 @@ func (w *world) onSamplingTick(now sim.Time) {
 	if o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
 		w.checkInvariantsAtTick(now)
 	}
-	if w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords() || w.partitionMeter.sampleAndCheckRecovery(w, now) {
+	if (w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords()) || w.partitionMeter.sampleAndCheckRecovery(w, now) {
 		w.runFinished = true
 		return
 	}

@@ -188,7 +188,7 @@ func (c *cluster) traceDisconnect(now sim.Time, i producerID, b nodeID) {
 	c.traceUnansweredRequest(i, b)
 	t := &c.writes.producers[i].connections[b]
 	stage := stageStaleMetadata
-	if c.isSilentTo(i, b) || c.net.isServing(b) && c.net.processes[b].diedAt <= t.servedAt {
+	if c.isSilentTo(i, b) || (c.net.isServing(b) && c.net.processes[b].diedAt <= t.servedAt) {
 		stage = stageDeadConnection
 	}
 	t.first, t.last = nil, nil // Messages may still refer to these traces, so they are not reused.

@@ -74,8 +74,8 @@ func (c *cluster) leaderlessStage(p kafka.PartitionID) waitStage {
 	isUnclean := c.topicConfig[c.topology.partitions[p].topicIndex].UncleanElection
 	for i, id := range c.replicaAssignments[p] {
 		r := kafka.ReplicaIndex(i)
-		isEligible := (s.ISR | s.ELR).Has(r) || isUnclean && !s.AbsentReplicas.Has(r)
-		hasCandidate = hasCandidate || r != s.Leader && isEligible && c.isRunning(nodeID(id)-1)
+		isEligible := (s.ISR | s.ELR).Has(r) || (isUnclean && !s.AbsentReplicas.Has(r))
+		hasCandidate = hasCandidate || (r != s.Leader && isEligible && c.isRunning(nodeID(id)-1))
 	}
 	switch {
 	case !hasCandidate && c.hasReplicaOnFullDisk(p):

@@ -125,7 +125,7 @@ func TestWriteWaitsNameTheBottleneck(t *testing.T) {
 			waits := c.newRunner(t).run(0).result.Waits
 			w := waits[slices.IndexFunc(waits, func(w wait.Wait) bool { return w.Metric == "produce.stall{topic=events}" })]
 			for _, x := range waits {
-				if x.Producer == "" && x.Group == "" || x.Topic == "" || !(math.Abs(x.Parts.Total()/x.Seconds-1) <= 0.05) {
+				if (x.Producer == "" && x.Group == "") || x.Topic == "" || !(math.Abs(x.Parts.Total()/x.Seconds-1) <= 0.05) {
 					t.Errorf("%s is %g s, but has the parts %v and the origin %+v", x.Metric, x.Seconds, x.Parts, x.Origin)
 				}
 			}

@@ -187,7 +187,7 @@ func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
 		}
 	}
 	share := seconds / period / float64(len(b.threads))
-	if repeats >= 1 && (b.reserved+share <= maxReserved && p.checkpoint == l.dirtyEnd || l.passesInWindow >= maxPassesPerWindow) {
+	if repeats >= 1 && ((b.reserved+share <= maxReserved && p.checkpoint == l.dirtyEnd) || l.passesInWindow >= maxPassesPerWindow) {
 		p.repeats = math.Floor(repeats)
 		p.period = period
 		p.advance = advance

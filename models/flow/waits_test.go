@@ -106,7 +106,7 @@ consumers: [{group: g, topics: [t], %s}]
 faults: [%s]
 `, c.hardware, c.producer, c.group, c.faults)).Waits, "lag.time{group=g}", wait.Max)
 			hasUser := slices.ContainsFunc(w.Users, func(u wait.User) bool { return u.Name == c.user })
-			if w.Parts.ByReason()[0].Events[0].Event != c.want || c.user != "" && !hasUser {
+			if w.Parts.ByReason()[0].Events[0].Event != c.want || (c.user != "" && !hasUser) {
 				t.Errorf("the lag consists of %v, with the users %+v", w.Parts, w.Users)
 			}
 		})

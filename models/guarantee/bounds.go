@@ -25,7 +25,7 @@ func Bounds(spec *scenario.Spec) []Bound {
 	for _, tp := range topicProducersOf(spec) {
 		lost = append(lost, tp.ackedLossTerms(spec)...)
 		s := tp.produceStallTerm(spec)
-		if len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
+		if len(stall) == 0 || s.None != "" || (stall[0].None == "" && s.Result > stall[0].Result) {
 			stall = []Term{s}
 		}
 		blocksForever = blocksForever && (tp.Config.MaxBlock == scenario.Forever || tp.HasOutbox)
@@ -195,7 +195,7 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 func (tp *topicProducer) avoidsDuplicates(faultFree bool) bool {
 	p := producerTraitsOf(tp.Producer)
 	c := &tp.Config
-	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute)
+	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || (faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute))
 	return retryGuarantees(&p)[0].Level > 0 && (retriesIndefinitely || !c.Idempotence)
 }
 
@@ -208,7 +208,7 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 	for i := range spec.Groups {
 		g := groupTraitsOf(&spec.Groups[i])
 		f := spec.Groups[i].Processing.Failing
-		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord) {
+		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || (f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord)) {
 			return false
 		}
 		for _, t := range spec.Groups[i].Topics {
@@ -283,7 +283,7 @@ func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 			if !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor == 1 {
 				return []Term{unknownTerm(t.Name)}
 			}
-			if rf.Kind == scenario.BrokerPause || rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
+			if rf.Kind == scenario.BrokerPause || (rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown) {
 				continue
 			}
 			in := failoverDelays(spec, t.Cluster)

@@ -267,11 +267,11 @@ func diffGuarantees(before, after []Guarantee) []guaranteeDelta {
 	for i := range after {
 		is := &after[i]
 		k := slices.IndexFunc(before, func(g Guarantee) bool { return g.Kind == is.Kind })
-		if k < 0 || before[k].Level == is.Level || single && (is.Kind == RackLossTolerance || is.Kind == PowerLossSafety) {
+		if k < 0 || before[k].Level == is.Level || (single && (is.Kind == RackLossTolerance || is.Kind == PowerLossSafety)) {
 			continue
 		}
 		was := &before[k]
-		single = single || is.Kind == AckedReplicas && min(was.Level, is.Level) < 2
+		single = single || (is.Kind == AckedReplicas && min(was.Level, is.Level) < 2)
 		settings := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool { return slices.Contains(was.Settings, s) })
 		if len(settings) == 0 {
 			settings = is.Settings

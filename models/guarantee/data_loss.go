@@ -24,7 +24,7 @@ func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c 
 	case scenario.AcksNone:
 		return true
 	case scenario.AcksAll:
-		kept := !rf.DestroysData || c.ELR && rf.StoppedReplicaCount < t.EffectiveMinISR()
+		kept := !rf.DestroysData || (c.ELR && rf.StoppedReplicaCount < t.EffectiveMinISR())
 		return hasSurvivor && kept && !(rf.IsCompound && t.Config.UncleanElection)
 	case scenario.AcksLeader:
 	}
@@ -44,7 +44,7 @@ func KeepsSession(c *scenario.BrokerConfig, silence time.Duration) bool {
 // record that producer p wrote to the topic.
 func PreservesAcked(spec *scenario.Spec, p *scenario.Producer, topic int) bool {
 	faults := replicaFaultsOf(spec, topic)
-	return len(faults) == 0 || !mayReuseSequences(p) && !slices.ContainsFunc(faults, func(rf ReplicaFault) bool { return !rf.preservesAckedInScenario(spec, topic, p.Config.Acks) })
+	return len(faults) == 0 || (!mayReuseSequences(p) && !slices.ContainsFunc(faults, func(rf ReplicaFault) bool { return !rf.preservesAckedInScenario(spec, topic, p.Config.Acks) }))
 }
 
 // preservesAckedInScenario is like PreservesAcked, but allows for faults that change the topic's settings
@@ -135,5 +135,5 @@ type RecordReplicaHistory struct {
 // with the given acks.
 func (h RecordReplicaHistory) CanLoseAcked(acks scenario.Acks) bool {
 	all := acks == scenario.AcksAll
-	return h.UncleanElection || h.ReplicaLost && (!all || h.AllCommittedReplicasLost) || h.LeaderReplaced && !(all && h.AllElectionsClean)
+	return h.UncleanElection || (h.ReplicaLost && (!all || h.AllCommittedReplicasLost)) || (h.LeaderReplaced && !(all && h.AllElectionsClean))
 }

@@ -143,7 +143,7 @@ func pairSplitItemsWithSources(wholes, parts *scenarioMatchState, isPart splitPr
 			w.unaccountedLoad -= w.firstCounterpart.peakRateOrMemberCount
 		}
 		total += max(-w.unaccountedLoad, 0)
-		if w.hasUnaccountedLoad() || w.firstCounterpart != nil && w.firstCounterpart.name != w.name {
+		if w.hasUnaccountedLoad() || (w.firstCounterpart != nil && w.firstCounterpart.name != w.name) {
 			changed = append(changed, w)
 			indices = append(indices, i)
 		}
@@ -207,7 +207,7 @@ func isRelatedSuccessor(w *splitSource, part *matchItem) bool {
 
 // haveSamePrefixOrClients reports whether two items have similar names or the same clients.
 func haveSamePrefixOrClients(a, b *matchItem) bool {
-	return a.namePrefix == b.namePrefix || a.producerNames != "" && a.producerNames == b.producerNames || a.groupNames != "" && a.groupNames == b.groupNames
+	return a.namePrefix == b.namePrefix || (a.producerNames != "" && a.producerNames == b.producerNames) || (a.groupNames != "" && a.groupNames == b.groupNames)
 }
 
 // A MatchStrictness specifies how much two topics must have in common to be paired.

@@ -102,7 +102,7 @@ func (r *route) followsFailover(i int) bool {
 // inputsOf returns the topics from which step i takes records, whether or not they are on the path.
 func (r *route) inputsOf(i int) []int {
 	step := r.path.Steps[i]
-	if step.Kind == scenario.FailoverStep || step.Kind == scenario.GroupStep && !r.followsFailover(i) {
+	if step.Kind == scenario.FailoverStep || (step.Kind == scenario.GroupStep && !r.followsFailover(i)) {
 		return r.topicsReadBy(step.Index)
 	}
 	return nil
@@ -156,7 +156,7 @@ func (r *route) canDeliverDuplicates(steps []result.PathStep) bool {
 			continue
 		}
 		if g := &r.spec.Groups[step.Index]; g.IgnoresUpstreamDuplicates() {
-			passesOn[i] = !g.IgnoresRereads() && (steps[i].CanDuplicate || r.followsFailover(i) && steps[i-1].CanDuplicate)
+			passesOn[i] = !g.IgnoresRereads() && (steps[i].CanDuplicate || (r.followsFailover(i) && steps[i-1].CanDuplicate))
 		}
 	}
 	return passesOn[r.path.StepIndex(scenario.GroupStep, r.path.Group)]

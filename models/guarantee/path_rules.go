@@ -108,7 +108,7 @@ func (r *route) mayLoseCluster(topic int) bool {
 		index := r.path.Steps[i].Index
 		g := &r.spec.Groups[index]
 		_, moves := r.failovers[index]
-		return g.Cluster == cluster && (moves || g.Forward != nil && isElsewhere(*g.Forward))
+		return g.Cluster == cluster && (moves || (g.Forward != nil && isElsewhere(*g.Forward)))
 	}) || slices.ContainsFunc(r.spec.Faults, func(f scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetCluster && f.Target.Cluster == cluster && f.Kind.Traits().StopsTarget
 	})
@@ -209,6 +209,6 @@ func (r *route) joinsRoutes(g *scenario.Group) bool {
 		return n
 	}
 	inputs := slices.DeleteFunc(slices.Clone(g.Topics), func(t int) bool { return len(r.writers[t]) == 0 })
-	return len(inputs) > 1 && slices.ContainsFunc(inputs, func(t int) bool { return forwardersTo(t) > 0 }) ||
-		g.Forward != nil && forwardersTo(*g.Forward) > 1
+	return (len(inputs) > 1 && slices.ContainsFunc(inputs, func(t int) bool { return forwardersTo(t) > 0 })) ||
+		(g.Forward != nil && forwardersTo(*g.Forward) > 1)
 }

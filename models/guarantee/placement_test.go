@@ -65,7 +65,7 @@ func TestMaxLeadersPerBrokerIsTightBound(t *testing.T) {
 					most = max(most, leads[replicas[0]])
 				}
 			}
-			if most > bound || 2*most < bound-1 && bound < partitions {
+			if most > bound || (2*most < bound-1 && bound < partitions) {
 				t.Errorf("%+v: a broker leads %d of %d partitions, bound %d", c, most, partitions, bound)
 			}
 		}

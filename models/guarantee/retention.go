@@ -87,7 +87,7 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []guarantee
 		}
 		return float64(t.Config.RetentionBytes) * float64(t.Partitions)
 	}
-	weaker := is.RetentionBytes < was.RetentionBytes || keepsLoad && total(after) < total(before)
+	weaker := is.RetentionBytes < was.RetentionBytes || (keepsLoad && total(after) < total(before))
 	if weaker || is.RetentionBytes > was.RetentionBytes {
 		bytes := is.RetentionBytes
 		if bytes == scenario.Unbounded {

@@ -255,7 +255,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 		}
 	}
 	order.Settings = noDuplicates.Settings
-	if p.acks == scenario.AcksNone || p.retriesEachSend && p.idempotence { // A send that found no connection has no sequence number yet.
+	if p.acks == scenario.AcksNone || (p.retriesEachSend && p.idempotence) { // A send that found no connection has no sequence number yet.
 		order.Level = 0
 		order.Words = "a reconnect may reorder records"
 	}

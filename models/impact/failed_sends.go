@@ -116,9 +116,9 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 	})
 	losesRequests := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
 		return clientrules.LosesFailedRequests(&p) ||
-			slices.ContainsFunc(k.faults, isPause) && p.Config.Acks == scenario.AcksLeader && clientrules.ProducerOf(p.Client).SendsEachRecord
+			(slices.ContainsFunc(k.faults, isPause) && p.Config.Acks == scenario.AcksLeader && clientrules.ProducerOf(p.Client).SendsEachRecord)
 	})
-	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || !losesWrite && !losesRequests {
+	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || (!losesWrite && !losesRequests) {
 		return
 	}
 	partitions := int(math.Round(roundToPowerOfSqrt2(min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex)))))
@@ -133,7 +133,7 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 func (s *Sampler) log2PartitionLoad(incident *Incident, k *sampleKey) int {
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	if !slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
-		return p.Config.Library.BatchRecords > 1 || clientrules.ProducerOf(p.Client).GrowsOneBatch && slices.ContainsFunc(k.faults, isPause)
+		return p.Config.Library.BatchRecords > 1 || (clientrules.ProducerOf(p.Client).GrowsOneBatch && slices.ContainsFunc(k.faults, isPause))
 	}) {
 		return 0
 	}

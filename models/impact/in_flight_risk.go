@@ -14,7 +14,7 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 	crashed := allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure)
 	paused := allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause)
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	if !crashed && !paused || !clients.hasAcksOneProducer() {
+	if (!crashed && !paused) || !clients.hasAcksOneProducer() {
 		return nil
 	}
 	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)

@@ -254,7 +254,7 @@ func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 	for i, d := range o.durationFields() {
 		interpolateDuration(d, *others[i], fraction)
 	}
-	if o.StallPhases == nil || fraction >= 0.5 && to.StallPhases != nil {
+	if o.StallPhases == nil || (fraction >= 0.5 && to.StallPhases != nil) {
 		o.StallPhases = to.StallPhases
 	}
 	spans := to.intervalFields()

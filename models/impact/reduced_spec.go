@@ -192,7 +192,7 @@ func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 		rules := clientrules.ProducerOf(p.Client)
 		return rules.Steps == clientrules.CommonSteps && !rules.OnlyOnTimer
 	})
-	if !sharesConnections && (!asksInTurn || !slices.ContainsFunc(k.faults, isUnresponsive)) || k.unaffectedPartitionCount > 0 {
+	if (!sharesConnections && (!asksInTurn || !slices.ContainsFunc(k.faults, isUnresponsive))) || k.unaffectedPartitionCount > 0 {
 		return topic.ReplicationFactor
 	}
 	count := max(1, len(s.spec.Clusters[topic.Cluster].Brokers)-k.affectedBrokerCount)

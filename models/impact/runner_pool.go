@@ -65,7 +65,7 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 func FirstError(errs []error) error {
 	var first error
 	for _, err := range errs {
-		if err != nil && (first == nil || isCanceled(first) && !isCanceled(err)) {
+		if err != nil && (first == nil || (isCanceled(first) && !isCanceled(err))) {
 			first = err
 		}
 	}

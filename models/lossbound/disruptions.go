@@ -220,7 +220,7 @@ func linkDisruptions(c *scenario.Cluster, f *scenario.Fault, a, b []node) []disr
 		return nil
 	}
 	isAffected := func(x, y node) bool {
-		return x != y && (slices.Contains(a, x) && slices.Contains(b, y) || slices.Contains(b, x) && slices.Contains(a, y))
+		return x != y && ((slices.Contains(a, x) && slices.Contains(b, y)) || (slices.Contains(b, x) && slices.Contains(a, y)))
 	}
 	voters := votersOf(c)
 	isTotal := f.Kind == scenario.NetworkPartition || f.Loss >= 1

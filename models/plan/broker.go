@@ -64,7 +64,7 @@ func CapacityOf(h *scenario.Hardware) BrokerCapacity {
 
 // IsShared reports whether all brokers share a resource, so that more brokers add no capacity.
 func (b *BrokerCapacity) IsShared(r Resource) bool {
-	return r == CPU && b.CPUShared || r == DiskThroughput && b.DiskShared || (r == NetworkIn || r == NetworkOut) && b.NetworkShared
+	return (r == CPU && b.CPUShared) || (r == DiskThroughput && b.DiskShared) || ((r == NetworkIn || r == NetworkOut) && b.NetworkShared)
 }
 
 // shareOf returns the fraction of a resource that each of the running brokers gets.

@@ -201,7 +201,7 @@ func (m *InstanceType) describeMissingFields(hasVolumes bool) string {
 	if m.Cores < 1 || m.RelativeCPUSpeed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
 		return "cores, speed, network, page_cache and price_per_hour are required"
 	}
-	if m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0 || m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes {
+	if (m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0) || (m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes) {
 		return ""
 	}
 	return "set disk, disk_write and disk_read for local disks, or set volumes (the instance's volume bandwidth) and list volumes in the catalogue"

@@ -17,7 +17,7 @@ const consumerRejoinTime = 2 * time.Minute
 func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 	for i := range objectives {
 		o := &objectives[i]
-		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Value <= 0 || o.Aggregate == scenario.AggregateProbability {
+		if (o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual) || o.Value <= 0 || o.Aggregate == scenario.AggregateProbability {
 			continue
 		}
 		limit := time.Duration(o.Value * float64(time.Second))

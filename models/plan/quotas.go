@@ -60,7 +60,7 @@ func ProviderQuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		worst := Limit{Used: 1 + 1e-9}
 		for _, l := range f.limits {
 			isOwnTopic := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.Name == l.Topic && t.Cluster == i })
-			if (l.Kind == ProviderQuota || l.Kind == PartitionQuota && isOwnTopic) && l.Used > worst.Used {
+			if (l.Kind == ProviderQuota || (l.Kind == PartitionQuota && isOwnTopic)) && l.Used > worst.Used {
 				worst = l
 			}
 		}

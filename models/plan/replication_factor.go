@@ -64,7 +64,7 @@ func requiredDurabilityNines(objectives []scenario.Objective) float64 {
 	most := 0.0
 	for i := range objectives {
 		o := &objectives[i]
-		if !IsDurabilityMetric(o.Metric) || o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual {
+		if !IsDurabilityMetric(o.Metric) || (o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual) {
 			continue
 		}
 		required := o.Value

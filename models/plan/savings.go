@@ -96,7 +96,7 @@ func (c *Catalogue) ApplySaving(req *SizingRequest, d Demand, kind SavingKind) D
 			return c.withMinTieredRetention(d)
 		}
 	case Autoscaling:
-		d.Autoscaled = d.Autoscaled || req.CanAutoscale && d.MeanToPeakRatio < 1
+		d.Autoscaled = d.Autoscaled || (req.CanAutoscale && d.MeanToPeakRatio < 1)
 	case Resizing, ChangingProvider:
 	}
 	return d

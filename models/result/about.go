@@ -57,14 +57,14 @@ func (a *About) GroupsWithEndlessLag(metric string) (names []string) {
 // coversGroup reports whether a metric has the given prefix and describes a group. A replaced group needs its own label.
 func coversGroup(metric, prefix, group string, isReplaced bool) bool {
 	name, label := SplitMetricName(metric)
-	return strings.HasPrefix(name, prefix) && (label == metricname.OfGroup(group) || label == "" && !isReplaced)
+	return strings.HasPrefix(name, prefix) && (label == metricname.OfGroup(group) || (label == "" && !isReplaced))
 }
 
 // WarningsWithoutCaveats returns the Set's warnings except those in About.Doubts, which are caveats
 // that the result may not apply, and that of HardwareGuess. Reports show these separately, at the top.
 func (s *Set) WarningsWithoutCaveats() []diag.Warning {
 	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w diag.Warning) bool {
-		return slices.Contains(s.About.Doubts, w.Text) || s.HardwareGuess != nil && w.Text == s.HardwareGuess.Words
+		return slices.Contains(s.About.Doubts, w.Text) || (s.HardwareGuess != nil && w.Text == s.HardwareGuess.Words)
 	})
 }
 

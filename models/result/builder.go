@@ -68,7 +68,7 @@ type distributionStats struct {
 // NewBuilder returns a Builder for a Set with the given header. It panics if header.Grid is
 // invalid.
 func NewBuilder(header Header) *Builder {
-	if g := header.Grid; g.Count < 0 || g.Count > 0 && (g.Step <= 0 || g.Start < 0) {
+	if g := header.Grid; g.Count < 0 || (g.Count > 0 && (g.Step <= 0 || g.Start < 0)) {
 		panic(fmt.Sprintf("result: the grid %+v has no instants", g))
 	}
 	return &Builder{header: header, lastRunIndex: -1, choicesByRun: map[int]Choices{}}

@@ -176,7 +176,7 @@ func (f *Fix) OverrideFlags() []string {
 // ShellQuote returns word, in single quotes if it contains characters that are special to a shell.
 func ShellQuote(word string) string {
 	isSafe := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=:,+@%", r)
+		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || strings.ContainsRune("-_./=:,+@%", r)
 	}
 	if strings.IndexFunc(word, func(r rune) bool { return !isSafe(r) }) < 0 {
 		return word

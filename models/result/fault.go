@@ -58,7 +58,7 @@ func NewFault(spec *scenario.Spec, f *scenario.Fault) *Fault {
 	case len(side) > 0:
 		out.TargetForm = formOf(&side[0])
 		out.IsTargetPlural = len(side) > 1 || out.TargetForm == GroupMembers ||
-			out.TargetForm == AllClients && !side[0].OneCluster
+			(out.TargetForm == AllClients && !side[0].OneCluster)
 	default:
 		out.TargetForm = formOf(&f.Target)
 	}

@@ -145,7 +145,7 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 		f.runUntil(faultEnd)
 		f.run.ClearFault(0, 0, slow)
 		total, answered := requestCountsBetween(f.runUntil(later), f.runUntil(end))
-		if staysDown := answered < total/10; staysDown != c.staysDown || !staysDown && answered < total*99/100 {
+		if staysDown := answered < total/10; staysDown != c.staysDown || (!staysDown && answered < total*99/100) {
 			t.Errorf("%v/s with %d retries: minutes later %d of %d requests are answered", c.rate, c.retries, answered, total)
 		}
 	}

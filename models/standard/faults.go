@@ -42,7 +42,7 @@ func newFaultBuilder(spec *scenario.Spec) faultBuilder {
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
 			topic := &spec.Topics[t]
-			if fb.targetTopic == nil || topic.Cluster == fb.targetTopic.Cluster && topic.ReplicationFactor > fb.targetTopic.ReplicationFactor {
+			if fb.targetTopic == nil || (topic.Cluster == fb.targetTopic.Cluster && topic.ReplicationFactor > fb.targetTopic.ReplicationFactor) {
 				fb.targetTopic = topic
 			}
 		}

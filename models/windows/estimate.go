@@ -255,12 +255,12 @@ func (e *estimator) disturb(drawn *Disturbance, drawnAt sim.Time) (hits int) {
 	for i := range e.Disturbances {
 		d := &e.Disturbances[i]
 		offset := position - d.FirstPosition
-		if d.To <= first || d.From > last || d != drawn && offset-math.Floor(offset) >= d.SessionShare {
+		if d.To <= first || d.From > last || (d != drawn && offset-math.Floor(offset) >= d.SessionShare) {
 			continue
 		}
 		for k := int(max(0, d.From-first) / sim.Time(e.Sessions.Every)); k < len(e.events) && e.events[k].Time < d.To; k++ {
 			at := e.events[k].Time
-			if at >= d.From && (d == drawn && at == drawnAt || e.random.Bernoulli(d.RecordShare)) {
+			if at >= d.From && ((d == drawn && at == drawnAt) || e.random.Bernoulli(d.RecordShare)) {
 				e.affect(d, &e.events[k])
 				hits++
 			}

@@ -165,7 +165,7 @@ func (c *Curve) newSegment(from, to sim.Time) curveSegment {
 		}
 	}
 	s.rateFactors = append(s.rateFactors, base)
-	s.hasSeveralVaryingFactors = varying > 1 || varying == 1 && (s.isDiurnal || base.slope != 0)
+	s.hasSeveralVaryingFactors = varying > 1 || (varying == 1 && (s.isDiurnal || base.slope != 0))
 	return s
 }
 

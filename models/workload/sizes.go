@@ -18,7 +18,7 @@ type SizeSampler struct {
 // NewSizeSampler returns a sampler with r's mean and 99th percentile. It panics if no such
 // distribution exists (rng.LognormalSigma).
 func NewSizeSampler(r scenario.RecordSize) SizeSampler {
-	if r.Mean < 1 || !r.Fixed && r.P99 < r.Mean {
+	if r.Mean < 1 || (!r.Fixed && r.P99 < r.Mean) {
 		panic(fmt.Sprintf("workload: record sizes of mean %d and 99th percentile %d", r.Mean, r.P99))
 	}
 	if r.Fixed || r.P99 == r.Mean {

@@ -89,7 +89,7 @@ func classifyFailure(f *scenario.Fault, unit scenario.TargetKind, c *scenario.Cl
 		return result.RegionOutage
 	case !f.Kind.Traits().DestroysData:
 		return result.BrokerFailure
-	case unit == scenario.TargetRack || unit == scenario.TargetCluster && isPreset:
+	case unit == scenario.TargetRack || (unit == scenario.TargetCluster && isPreset):
 		return result.ZoneFailure
 	case f.Kind == scenario.DiskLoss && p.Each != "machine":
 		return result.DiskFailure

@@ -47,7 +47,7 @@ func aggregationOf(metric *scenario.Metric) aggregation {
 		return aggregateSum
 	case metric.Name == metricname.RecordsDelivered || metric.Name == metricname.RecordsInFlightAtEnd:
 		return aggregateDerived
-	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge ||
+	case metric.Kind == result.Count || (strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge) ||
 		metric.Name == metricname.LossBoundAcked:
 		return aggregateSum
 	case metric.Kind == result.Ratio:

@@ -25,7 +25,7 @@ func (s *Study) Report() *result.YearlyResult {
 		for _, name := range result.LostRecordMetricNames() {
 			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
 			e := s.impactPerIncident(k, q)
-			if k.expectedCountPerRun*e.high == 0 || e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1 { // Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
+			if k.expectedCountPerRun*e.high == 0 || (e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1) { // Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
 				continue
 			}
 			if len(k.simulatedIncidents) == 0 && !q.includesAckedLoss {

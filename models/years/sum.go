@@ -50,7 +50,7 @@ func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
 			}
 		}
 		switch {
-		case hits == 0 && (k.cannotLoseAckedRecords && q.isOnlyAckedLoss || !q.includesAckedLoss):
+		case hits == 0 && ((k.cannotLoseAckedRecords && q.isOnlyAckedLoss) || !q.includesAckedLoss):
 			return meanWithConfidenceInterval{}
 		case len(k.simulatedIncidents) == 0:
 			return meanWithConfidenceInterval{0, 0, 1}

@@ -29,7 +29,7 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 	squares := 0.0
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		if k.expectedCountPerRun == 0 || k.cannotLoseAckedRecords && q.isOnlyAckedLoss {
+		if k.expectedCountPerRun == 0 || (k.cannotLoseAckedRecords && q.isOnlyAckedLoss) {
 			continue
 		}
 		w.sampleCount += len(k.simulatedIncidents)

@@ -48,7 +48,7 @@ func describeSurvival(spec *scenario.Spec) string {
 	hasZones := slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return len(p.Zones) > 0 }) ||
 		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return len(g.Zones) > 0 })
 	failsZone := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.RackLoss || f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetRack || f.Process != nil && f.Process.Each == "rack")
+		return f.Kind == scenario.RackLoss || (f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetRack || (f.Process != nil && f.Process.Each == "rack")))
 	})
 	if !hasZones || !failsZone {
 		return ""

@@ -95,7 +95,7 @@ func TestAgainstPromtool(t *testing.T) {
 	e := evaluated(true)
 	for i, w := range evaluated(false).evaluators {
 		fired := slices.ContainsFunc(w.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 })
-		if w.Alert != "" && fired != (w.Alert != "TooLong") || w.errorText != "" {
+		if (w.Alert != "" && fired != (w.Alert != "TooLong")) || w.errorText != "" {
 			t.Errorf("%s: fired is %v, and it fails by %q", w.Alert, fired, w.errorText)
 		}
 		if diff := cmp.Diff(formatFiringPeriods(e.evaluators[i]), formatFiringPeriods(w)); diff != "" {

@@ -114,7 +114,7 @@ func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fire
 	// In the run without faults, random variation can delay a firing by one evaluation, past the
 	// end of the run. An alert that was about to fire there therefore counts as fired.
 	due, ok := c.fireTimeWithoutFaults[a.crossRunID]
-	if c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedTimeAtEval(fires)+interval {
+	if c.firedWithoutFaults[a.crossRunID] || (ok && due <= ev.elapsedTimeAtEval(fires)+interval) {
 		return result.FiresWithoutFault
 	}
 	cause := result.FiredWhileHealthy
@@ -152,12 +152,12 @@ func (ev *ruleEvaluator) formatIdentifyingLabels(all labels.Labels) string {
 	}
 	hasSeriesLabels := false
 	all.Range(func(l labels.Label) {
-		hasSeriesLabels = hasSeriesLabels || !isTargetLabel(l.Name) && ev.Labels[l.Name] == "" && l.Name != "cluster"
+		hasSeriesLabels = hasSeriesLabels || (!isTargetLabel(l.Name) && ev.Labels[l.Name] == "" && l.Name != "cluster")
 	})
 	var parts []string
 	all.Range(func(l labels.Label) {
 		isExporter := l.Value == all.Get("strimzi_io_name")
-		if target < 0 || !isTargetLabel(l.Name) || l.Name == targets[target] && (!isExporter || !hasSeriesLabels) {
+		if target < 0 || !isTargetLabel(l.Name) || (l.Name == targets[target] && (!isExporter || !hasSeriesLabels)) {
 			parts = append(parts, l.Name+"="+l.Value)
 		}
 	})

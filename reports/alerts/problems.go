@@ -121,8 +121,8 @@ func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 	for i := range run.Spec.Objectives {
 		o := &run.Spec.Objectives[i]
 		metric, selector := result.SplitMetricName(o.Metric)
-		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Aggregate == scenario.AggregateProbability ||
-			selector != "" && selector != metricname.OfGroup(run.Spec.Groups[g].Name) {
+		if (o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual) || o.Aggregate == scenario.AggregateProbability ||
+			(selector != "" && selector != metricname.OfGroup(run.Spec.Groups[g].Name)) {
 			continue
 		}
 		switch metric {
@@ -168,7 +168,7 @@ func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, 
 		reports := false
 		switch t.kind {
 		case diskFull: // A disk alert reports a full disk at any time. Other alerts do so only once the disk is full.
-			reports = s.includesDisks || (s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From
+			reports = s.includesDisks || ((s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From)
 		case diskFilling:
 			reports = s.includesDisks
 		case consumerGroupLagging:

@@ -209,7 +209,7 @@ func (s *seriesStore) familiesNamed(name string) (found []*scrape.MetricFamily) 
 	for i := range s.metricFamilies {
 		f := &s.metricFamilies[i]
 		isJMX := f.Job == scenario.JobKafka || f.Job == scenario.JobClients
-		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recordingRulesByMetric[name] == nil {
+		if f.Name == name || (isJMX && strings.EqualFold(f.Name, name) && s.recordingRulesByMetric[name] == nil) {
 			return []*scrape.MetricFamily{f}
 		}
 	}

@@ -152,7 +152,7 @@ func checkExample(t *testing.T, files []inventory.File, simulates bool) []Findin
 	now := weigh(inspect(after).findings)
 	// The first of two patches leaves the findings about the minimum ISR.
 	order := slices.Compare(now, before)
-	if isPatched && (order > 0 || order == 0 && !slices.Contains(r.PatchAdvice, reassignmentAdvice)) {
+	if isPatched && (order > 0 || (order == 0 && !slices.Contains(r.PatchAdvice, reassignmentAdvice))) {
 		t.Errorf("the patch has changed the critical findings and warnings from %v to %v: %v", before, now, patched)
 	}
 	return r.Findings
@@ -179,7 +179,7 @@ func checkFinding(t *testing.T, setup *Setup, f *Finding) {
 		t.Errorf("the finding is incomplete: %+v", f)
 	}
 	for _, subject := range f.Subjects {
-		if setup.StandIns[f.noun+"s."+subject] || f.noun == "group" && setup.ClientLocations["consumers."+subject].File == "" && len(setup.Spellings) == 0 {
+		if setup.StandIns[f.noun+"s."+subject] || (f.noun == "group" && setup.ClientLocations["consumers."+subject].File == "" && len(setup.Spellings) == 0) {
 			t.Errorf("%q names something that the files do not define", f.Title)
 		}
 	}

@@ -434,7 +434,7 @@ func explainFailedEdit(files *edit.Files, a *attempt) string {
 // may add a setting.
 func (b *batch) hasAffected(c change) bool {
 	mayInsert := c.name != "replication_factor" && !b.files.HasSetting(c.at, c.name)
-	return !b.isIntact(c.at) || mayInsert && slices.ContainsFunc(c.anchors, func(a configfile.Property) bool { return !b.isIntact(a.Location) })
+	return !b.isIntact(c.at) || (mayInsert && slices.ContainsFunc(c.anchors, func(a configfile.Property) bool { return !b.isIntact(a.Location) }))
 }
 
 // open adds the files that the changes may edit, and returns their paths. A file that cannot be read is not edited.
@@ -501,7 +501,7 @@ func apply(edited *edit.Files, changes []change, clusterFiles []string) bool {
 
 // insertNextTo adds the setting next to an anchor, and reports whether that was possible.
 func (c *change) insertNextTo(anchor configfile.Property, edited *edit.Files, copiesIn []string) bool {
-	if c.name == "replication_factor" || inventory.IsSourceFile(anchor.File) || c.namesByAnchor != nil && !edited.HasKey(anchor.Location, anchor.Name) {
+	if c.name == "replication_factor" || inventory.IsSourceFile(anchor.File) || (c.namesByAnchor != nil && !edited.HasKey(anchor.Location, anchor.Name)) {
 		return false
 	}
 	return edited.Insert(anchor, cmp.Or(c.namesByAnchor[anchor.Name], c.name), c.value, copiesIn)

@@ -70,7 +70,7 @@ func (in *inspector) describeDeployment() *deployment {
 			if !in.StandIns[owner] {
 				add(cmp.Or(in.Spellings[owner], t.Name), d.isReplicated[owner])
 			}
-			d.hasUnwritable = d.hasUnwritable || isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor
+			d.hasUnwritable = d.hasUnwritable || (isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor)
 		}
 	}
 	d.hasUnread = slices.ContainsFunc(in.Notes, func(n inventory.Note) bool { return n.AffectsDurability })
@@ -130,7 +130,7 @@ func (c *change) advice(files []inventory.File) []string {
 
 // editsKafkaTopic reports whether a file has a KafkaTopic resource, and the change is to it or to one of its inputs.
 func (c *change) editsKafkaTopic(f inventory.File) bool {
-	isEdited := f.Path == c.at.File || f.Rendering != nil && slices.Contains(f.Rendering.Inputs, c.at.File)
+	isEdited := f.Path == c.at.File || (f.Rendering != nil && slices.Contains(f.Rendering.Inputs, c.at.File))
 	return isEdited && regex.Cached(`kind"?: *["']?KafkaTopic\b`).MatchString(f.Text)
 }
 
@@ -142,7 +142,7 @@ func (s *patchState) findSideEffect(before *patchState, scope *edit.Scope) strin
 		old := before.settings[key]
 		owner, _, _ := strings.Cut(key, " ")
 		if now.Value == old.Value || now.SourceLocation == "" || now.Guess.Path != "" || strings.HasPrefix(owner, "producers.") ||
-			strings.HasPrefix(owner, "consumers.") && old.Name == "" {
+			(strings.HasPrefix(owner, "consumers.") && old.Name == "") {
 			continue
 		}
 		if !scope.Includes(now.Name) {

@@ -68,7 +68,7 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 		base.minISR = 1
 		f.statement = "only 2 replicas, so either writes stop when one broker is down, or acks=all can acknowledge a record that only the leader has"
 		f.Evidence = "The test has min.insync.replicas=1."
-	case in.isGuess(owner, minISRSetting) || in.isGuess(owner, "replication_factor") && minISR > 1:
+	case in.isGuess(owner, minISRSetting) || (in.isGuess(owner, "replication_factor") && minISR > 1):
 		return false
 	case minISR >= replicas:
 		f.Rule, f.symptoms, failure = "no-spare-replica", nil, leaderCrash()
@@ -154,7 +154,7 @@ func (in *inspector) addOtherTopics(f *Finding) {
 	var steps []string
 	c := in.newChange(in.cluster.OverridePath(), draft.DefaultReplicationSetting, safeReplicationFactor)
 	hasKafkaDefaults := !slices.Contains([]string{"", inventory.ToolOutput}, in.Definition.Format) && !in.Definition.HasUnknownDefaults
-	isChanged := slices.ContainsFunc(f.changes, func(other change) bool { return other.name == c.name || other.at == c.at && c.at.Line > 0 })
+	isChanged := slices.ContainsFunc(f.changes, func(other change) bool { return other.name == c.name || (other.at == c.at && c.at.Line > 0) })
 	if n := in.readReplicas(c.name, 1); n > 0 && n < safeReplicationFactor && hasKafkaDefaults && !isChanged {
 		steps = append(steps, "set "+in.toType(c))
 		f.changes = append(f.changes, c)
@@ -236,7 +236,7 @@ func (in *inspector) checkQuorum() {
 	owner := in.cluster.OverridePath()
 	voters := c.VoterCount()
 	base := in.newTrial(in.mostReplicatedTopic(), nil)
-	if in.Definition.Format == inventory.FormatMSK || c.Controllers == 0 && (len(c.Brokers) == 1 || in.isGuess(owner, "brokers")) {
+	if in.Definition.Format == inventory.FormatMSK || (c.Controllers == 0 && (len(c.Brokers) == 1 || in.isGuess(owner, "brokers"))) {
 		return
 	}
 	base = base.withLeadersEverywhere().withOwnNodes()

@@ -63,7 +63,7 @@ func (s *simulations) run(ctx context.Context, what string, spec *scenario.Spec)
 func (s *simulations) complete(ctx context.Context, labs []*laboratory, isAccepted func(*Finding) bool) error {
 	shown := map[wording]*Finding{} // the first finding of each group
 	s.testFindings(ctx, labs, func(f *Finding) bool {
-		if first := shown[f.cause()]; first != nil && !first.hasNoGain || f.DefaultEffect != "" || isAccepted(f) {
+		if first := shown[f.cause()]; (first != nil && !first.hasNoGain) || f.DefaultEffect != "" || isAccepted(f) {
 			return false
 		}
 		shown[f.cause()] = f

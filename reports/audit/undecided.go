@@ -27,8 +27,8 @@ func (in *inspector) collectGuesses() {
 			key = name
 		}
 		owner, _, _ := strings.Cut(g.Path, ".config.")
-		isAssumed := in.StandIns[g.Path] || key == "acks" && in.StandIns[owner]
-		isDecisive := kafkaconfig.IsDurabilitySetting(key) && key != draft.DefaultReplicationSetting || key == "racks" || key == "brokers"
+		isAssumed := in.StandIns[g.Path] || (key == "acks" && in.StandIns[owner])
+		isDecisive := (kafkaconfig.IsDurabilitySetting(key) && key != draft.DefaultReplicationSetting) || key == "racks" || key == "brokers"
 		if isDecisive && !isAssumed && !in.explained[g.Path] {
 			at, _ := splitReason(g)
 			replicas := in.Replication[strings.TrimSuffix(g.Path, ".replication_factor")]
@@ -143,7 +143,7 @@ func withoutReported(notes []inventory.Note, findings []Finding, lines func(file
 		words := regex.Cached(`[\w.-]+`).FindAllString(strings.Join(all[max(0, n.Line-1-distance):min(len(all), n.Line+distance)], "\n"), -1)
 		return slices.ContainsFunc(findings, func(f Finding) bool {
 			return f.Severity == Critical && f.Rule == rule &&
-				(f.Location() == n.Location || f.noun == "topic" && slices.ContainsFunc(f.Subjects, func(topic string) bool { return slices.Contains(words, topic) }))
+				(f.Location() == n.Location || (f.noun == "topic" && slices.ContainsFunc(f.Subjects, func(topic string) bool { return slices.Contains(words, topic) })))
 		})
 	})
 }

@@ -43,7 +43,7 @@ func (c *Cluster) Limits(peak time.Duration) []plan.Limit {
 func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 	hasGuessedGroup := c.HasAssumedGroups || HasGuessedConsumers(c.Spec)
 	return slices.DeleteFunc(limits, func(l plan.Limit) bool {
-		return hasGuessedGroup && l.Group != "" || c.LoadAssumption != "" && l.Kind == plan.ClientConnections || c.isOfPlaceholderInstance(l)
+		return (hasGuessedGroup && l.Group != "") || (c.LoadAssumption != "" && l.Kind == plan.ClientConnections) || c.isOfPlaceholderInstance(l)
 	})
 }
 

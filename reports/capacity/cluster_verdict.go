@@ -50,7 +50,7 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 	brokers := describeBrokers(c.brokerCount(), c.hardware().Name)
 	capacity := c.formatCapacityAt(first) + ", limited by " + first.Name
 	subject := brokers
-	isHardware := first.Kind == plan.BrokerResource && first.Resource != plan.Uploads || first.Kind == plan.ProviderQuota
+	isHardware := (first.Kind == plan.BrokerResource && first.Resource != plan.Uploads) || first.Kind == plan.ProviderQuota
 	if !isHardware {
 		subject = "The cluster"
 	}
@@ -203,7 +203,7 @@ func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 // describeConnectionFix suggests larger socket buffers if they are too small, and otherwise more connections.
 func describeConnectionFix(spec *scenario.Spec, limit *plan.Limit) string {
 	for _, l := range spec.ConnectionLoads() {
-		isSubject := l.IsReplication() && !limit.IsOfClient() || l.Producer != nil && l.Producer.Name == limit.Producer || l.Group != nil && l.Group.Name == limit.Group
+		isSubject := (l.IsReplication() && !limit.IsOfClient()) || (l.Producer != nil && l.Producer.Name == limit.Producer) || (l.Group != nil && l.Group.Name == limit.Group)
 		settings := spec.DescribeAutotuning(&l)
 		if isSubject && settings != "" && l.Utilization() > scenario.SaturatedConnectionUtilization {
 			return "Set " + settings + "."

@@ -79,7 +79,7 @@ func describeToleratedFailure(spec *scenario.Spec, s plan.ClusterState) (clause,
 		p := &spec.Producers[i]
 		for _, index := range p.TopicIndexes() {
 			t := &spec.Topics[index]
-			if (t.ReplicationFactor == 1 || t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll) && !slices.Contains(topics, t.Name) {
+			if (t.ReplicationFactor == 1 || (t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll)) && !slices.Contains(topics, t.Name) {
 				topics = append(topics, t.Name)
 			}
 		}

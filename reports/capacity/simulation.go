@@ -146,7 +146,7 @@ func (p *Planner) correctAutoscalingSaving(price float64) {
 func (p *Planner) CheaperRunnerUp() *plan.Plan {
 	for i := range p.RunnersUp {
 		x := &p.RunnersUp[i]
-		if p.hasFailedSimulation() || p.brokersRequiredBySimulation() > 0 && x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total() {
+		if p.hasFailedSimulation() || (p.brokersRequiredBySimulation() > 0 && x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total()) {
 			return x
 		}
 	}

@@ -91,7 +91,7 @@ func (r *rowWithSamples) computeEstimates(inA, inB *result.Metric) {
 	}
 	r.Estimator = "median"
 	r.EstimateA, r.EstimateB = medianEstimate(a), medianEstimate(b)
-	if r.EstimateA.Value != r.EstimateB.Value || isConstant(a) && isConstant(b) || r.areAAndBIdentical() && r.EstimateA.Value != 0 {
+	if r.EstimateA.Value != r.EstimateB.Value || (isConstant(a) && isConstant(b)) || (r.areAAndBIdentical() && r.EstimateA.Value != 0) {
 		r.EstimateA.widenIntervalOfZeroCount(inA, a)
 		r.EstimateB.widenIntervalOfZeroCount(inB, b)
 		return
@@ -182,7 +182,7 @@ func (r *rowWithSamples) areAAndBIdentical() bool {
 
 // equalValues reports whether a and b are equal element by element, treating two NaNs as equal.
 func equalValues(a, b []float64) bool {
-	return slices.EqualFunc(a, b, func(v, w float64) bool { return v == w || math.IsNaN(v) && math.IsNaN(w) })
+	return slices.EqualFunc(a, b, func(v, w float64) bool { return v == w || (math.IsNaN(v) && math.IsNaN(w)) })
 }
 
 // isDuplicateOf reports whether two rows have the same unit and the same values in every

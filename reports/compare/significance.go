@@ -55,7 +55,7 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 	for _, r := range rows {
 		switch r.unlabeledMetricName {
 		case metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
-			if a && r.Verdict == Worse || b && r.Verdict == Better {
+			if (a && r.Verdict == Worse) || (b && r.Verdict == Better) {
 				r.Verdict = Differs
 			}
 		}

@@ -247,7 +247,7 @@ func TestOutcomeOfComparison(t *testing.T) {
 	} {
 		m := comparedMetric{trivial: trivialCount}
 		got := m.compare(c.flow, c.control, c.batch, true)
-		if got.Outcome != c.want || got.Outcome == result.ExactNotReproduced && got.Batch.Known() {
+		if got.Outcome != c.want || (got.Outcome == result.ExactNotReproduced && got.Batch.Known()) {
 			t.Errorf("%s: got %+v, want %s", name, got, c.want)
 		}
 	}

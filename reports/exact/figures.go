@@ -94,7 +94,7 @@ func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*r
 		} else if found {
 			f.value = m.In(rerun.Run{Set: set})
 		}
-		if (m.kind == countFigure && f.value > 0 || m.kind == recoveryFigure && !math.IsNaN(f.value)) && period.from > 0 {
+		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) && period.from > 0 {
 			if before == nil {
 				if before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from})); err != nil {
 					return nil, err

@@ -164,7 +164,7 @@ func indexAfterLongestGap(moments []moment) (index int) {
 	longest := minGapToDivide
 	for i := 1; i < len(moments); i++ {
 		gap := moments[i].at - moments[i-1].at
-		if gap > longest || gap == longest && (index == 0 || i <= len(moments)/2) {
+		if gap > longest || (gap == longest && (index == 0 || i <= len(moments)/2)) {
 			longest = gap
 			index = i
 		}

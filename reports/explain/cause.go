@@ -22,8 +22,8 @@ func Causes(spec *scenario.Spec, set *result.Set) (all []*Explanation) {
 		}
 		e := s.explain()
 		isRepeated := func(earlier *Explanation) bool {
-			return earlier.isSameAs(e) || subject.Objective < 0 && (hasSameCause(&earlier.Subject, &subject) ||
-				len(subject.Ways) == 0 && isSameWait(earlier.wait, subject.Wait))
+			return earlier.isSameAs(e) || (subject.Objective < 0 && (hasSameCause(&earlier.Subject, &subject) ||
+				(len(subject.Ways) == 0 && isSameWait(earlier.wait, subject.Wait))))
 		}
 		if !slices.ContainsFunc(all, isRepeated) {
 			all = append(all, e)
@@ -44,7 +44,7 @@ func (e *Explanation) isSameAs(other *Explanation) bool {
 	}
 	row := rowOf(baseOf(a.Metric))
 	return a.Metric == b.Metric ||
-		row.describe != nil && slices.Contains(row.metrics, baseOf(b.Metric)) && parseLabels(a.Metric) == parseLabels(b.Metric)
+		(row.describe != nil && slices.Contains(row.metrics, baseOf(b.Metric)) && parseLabels(a.Metric) == parseLabels(b.Metric))
 }
 
 func isSameWait(a, b *wait.Wait) bool {

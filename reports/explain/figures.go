@@ -280,7 +280,7 @@ func (s situation) describeGroupFailovers() string {
 			stateful = append(stateful, g.Name)
 		}
 	}
-	if last == nil || lastStart < s.spec.Duration && s.valueInRun(metricname.RTOProducers) >= s.valueInRun(metricname.RTOConsumers) {
+	if last == nil || (lastStart < s.spec.Duration && s.valueInRun(metricname.RTOProducers) >= s.valueInRun(metricname.RTOConsumers)) {
 		return ""
 	}
 	g := &s.spec.Groups[last.Target.Group]

@@ -17,7 +17,7 @@ func IsForwardedDuplicate(spec *scenario.Spec, metric string, x way.Count) bool 
 		return false
 	}
 	return baseOf(metric) == metricname.RecordsDuplicatedProduced ||
-		baseOf(metric) == metricname.RecordsDuplicatedConsumed && !parseLabels(metric).covers(spec, labels{group: x.Where})
+		(baseOf(metric) == metricname.RecordsDuplicatedConsumed && !parseLabels(metric).covers(spec, labels{group: x.Where}))
 }
 
 // isCausedByProducer reports whether a producer creates the duplicates of a way, and not a consumer.

@@ -47,7 +47,7 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 			}
 			for _, name := range dotted.FindAllString(text, -1) {
 				isOfClient := kafkaconfig.ProducerScope.DefinesSetting(name) || kafkaconfig.ConsumerScope.DefinesSetting(name)
-				if isOfClient && !strings.HasPrefix(name, "share.") || name[0] == '<' {
+				if (isOfClient && !strings.HasPrefix(name, "share.")) || name[0] == '<' {
 					t.Errorf("%s: %s in %q", l.Name(), name, text)
 				}
 			}

@@ -73,7 +73,7 @@ func leadsToStandby(spec *scenario.Spec, g *scenario.Group) bool {
 func backlogAtFailure(spec *scenario.Spec, lag *wait.Wait) *wait.Wait {
 	g := findGroup(spec, parseLabels(lag.Metric).group)
 	if _, coversFailure := failureDuring(spec, lag); !leadsToStandby(spec, g) || endsOnStandby(spec, lag) ||
-		!coversFailure && len(failureTimes(spec, g.Cluster)) > 0 {
+		(!coversFailure && len(failureTimes(spec, g.Cluster)) > 0) {
 		return nil
 	}
 	return beforeOutage(spec, lag)

@@ -43,7 +43,7 @@ func (s situation) describeBrokenPipeline() string {
 		i := slices.IndexFunc(stranded, func(x scenario.StrandedGroup) bool {
 			return slices.ContainsFunc(end.Groups, func(g int) bool { return s.spec.Groups[g].Name == x.Name })
 		})
-		if end.BrokenAt == scenario.Forever || i < 0 || asked != name && (asked != "" || end.IsReplaced) {
+		if end.BrokenAt == scenario.Forever || i < 0 || (asked != name && (asked != "" || end.IsReplaced)) {
 			continue
 		}
 		x := stranded[i]

@@ -92,7 +92,7 @@ func (s situation) describeRequests() string {
 		q := &s.spec.Requests[i]
 		calls := s.spec.CallFanOut(q.EntryServices()...)
 		k := slices.IndexFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ServiceWrong && calls[f.Target.Service] > 0 })
-		if k < 0 || caller != "" && q.Name != caller {
+		if k < 0 || (caller != "" && q.Name != caller) {
 			continue
 		}
 		f := &s.spec.Faults[k]
@@ -135,7 +135,7 @@ func (s situation) describeWindows() string {
 	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost), value(metricname.WindowsWrongDuplicated)
 	// A lost record and a late one can both split a session, remove its stop event or empty a window.
 	either := value(metricname.WindowsWrongTimeout) + value(metricname.WindowsWrongSplit) + value(metricname.WindowsMissing)
-	if late > lost || late == lost && value(metricname.RecordsLate) > s.set.MeanOrZero(loss) {
+	if late > lost || (late == lost && value(metricname.RecordsLate) > s.set.MeanOrZero(loss)) {
 		late += either
 	} else {
 		lost += either

@@ -25,14 +25,14 @@ const (
 func IsQuickToReplay(set *result.Set) bool {
 	records := set.MaxOrZero(metricname.RecordsGenerated)
 	return set.Plane != modelname.Batch || records <= maxRecordsToReplayOnlyRun ||
-		set.Replications > 1 && records <= maxRecordsToReplay
+		(set.Replications > 1 && records <= maxRecordsToReplay)
 }
 
 // CanHaveTimeline reports whether the event log of the subject's run may show the problem. The flow model has a
 // log only of a broker incident.
 func (e *Explanation) CanHaveTimeline() bool {
 	s := &e.situation
-	if !timeline.Covers(s.baseMetric()) || e.Kind == "" || len(s.subject.Ways) == 0 && s.wait.Statistic != wait.Max {
+	if !timeline.Covers(s.baseMetric()) || e.Kind == "" || (len(s.subject.Ways) == 0 && s.wait.Statistic != wait.Max) {
 		return false
 	}
 	if s.set.Plane == modelname.Batch {

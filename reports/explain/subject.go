@@ -181,7 +181,7 @@ func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective
 		metricname.LagTime, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.RequestsLatency, metricname.ViewAge,
 	}, base)
 	// A peak does not explain a percentile or a mean that has a wait of its own.
-	if subject, found := subjectOfWait(spec, set, base, l, statistic); found || hasPercentiles && statistic != wait.Max {
+	if subject, found := subjectOfWait(spec, set, base, l, statistic); found || (hasPercentiles && statistic != wait.Max) {
 		return subject, found
 	}
 	mapping := mappingOf(base)
@@ -314,7 +314,7 @@ func subjectOfFigure(set *result.Set, metric string) result.Subject {
 		sign = -1
 	}
 	for i, v := range values {
-		if worst := values[subject.Run-1]; sign*v > sign*worst || math.IsNaN(worst) && !math.IsNaN(v) {
+		if worst := values[subject.Run-1]; sign*v > sign*worst || (math.IsNaN(worst) && !math.IsNaN(v)) {
 			subject.Run = i + 1
 		}
 	}

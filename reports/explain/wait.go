@@ -43,10 +43,10 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	d.causes = []string{cause}
 
 	rest := slices.DeleteFunc(parts[1:], func(p wait.ReasonPart) bool {
-		return isEviction(*first) && isEviction(p) || first.Reason == wait.Downstream && p.Reason == wait.Processing
+		return (isEviction(*first) && isEviction(p)) || (first.Reason == wait.Downstream && p.Reason == wait.Processing)
 	})
 	eviction := slices.IndexFunc(rest, func(p wait.ReasonPart) bool { return isEviction(p) && p.Seconds >= minRelatedShare*total })
-	if !withSecond || len(rest) == 0 || eviction < 0 && rest[0].Seconds < minSecondShare*total {
+	if !withSecond || len(rest) == 0 || (eviction < 0 && rest[0].Seconds < minSecondShare*total) {
 		return d
 	}
 	second := &rest[max(0, eviction)]
@@ -126,7 +126,7 @@ func (s situation) openSentence(state wait.State, share float64) (opening string
 		part = "all"
 	}
 	latency, l := statistic+" latency", parseLabels(s.wait.Metric)
-	isOwnWork := state.Side == wait.Forwarder && state.Event.Reason() != wait.NoMember || slices.Contains(
+	isOwnWork := (state.Side == wait.Forwarder && state.Event.Reason() != wait.NoMember) || slices.Contains(
 		[]wait.Reason{wait.Processing, wait.Downstream, wait.Commit, wait.Reprocessing}, state.Event.Reason())
 	switch baseOf(s.wait.Metric) {
 	case metricname.ProduceStall, metricname.ProduceLatency:

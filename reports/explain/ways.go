@@ -69,7 +69,7 @@ func (s situation) describeWays() description {
 		return d
 	}
 	// Each group that switches has a fault of its own.
-	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way || x.Way.IsSwitch() && x.Where != s.way.Where })
+	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way || (x.Way.IsSwitch() && x.Where != s.way.Where) })
 	if i >= 0 && ways[i].Records >= minSecondShare*ways.Total() {
 		row, other := table[ways[i].Way], s.withWay(ways[i])
 		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(other),

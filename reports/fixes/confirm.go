@@ -32,7 +32,7 @@ const (
 func (r *round) confirmSmallest(ctx context.Context, c *candidate, probed int) *step {
 	rung := r.findSmallest(ctx, c, probed)
 	st := r.confirm(ctx, c, rung)
-	lacksMargin := st == nil || c.trials[probed].grade > helps && !(st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2)
+	lacksMargin := st == nil || (c.trials[probed].grade > helps && !(st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2))
 	if rung < probed && lacksMargin && r.rerunner.AffordableRuns(maxOverrun) > 0 && r.rerunner.RunsWithinLimit() >= r.leastConfirmationRuns() {
 		if larger := r.confirm(ctx, c, (rung+probed+1)/2); larger != nil && (st == nil || larger.meetsGoal) {
 			return larger
@@ -90,7 +90,7 @@ func (r *round) isAsGood(t, larger *trial) bool {
 	if slices.ContainsFunc(limits, func(l rerun.Limit) bool { return l.Shortfall(t.run) > l.Bound && l.Shortfall(larger.run) <= l.Bound }) {
 		return false
 	}
-	return t.grade == meets && r.goal.isObjective || t.gain >= (1-slack)*larger.gain
+	return (t.grade == meets && r.goal.isObjective) || t.gain >= (1-slack)*larger.gain
 }
 
 // confirm simulates a change in further runs. It returns nil if the change does not help in them.
@@ -224,5 +224,5 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 		}
 		return saved > 0 && max(0, lossIn(after)-lossIn(before)+saved)+stuck > largeGain*saved
 	}
-	return losesMoreThan(negligibleLoss) || leftWaiting > negligibleShare*traffic && written <= 0
+	return losesMoreThan(negligibleLoss) || (leftWaiting > negligibleShare*traffic && written <= 0)
 }

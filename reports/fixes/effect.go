@@ -97,7 +97,7 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 	}
 	for _, h := range headlines {
 		// The delivery latency includes the three delays before it, so it would repeat any of them.
-		if v.lacksLatency(h.Measure) || h.Metric == metricname.DeliveryLatency && len(all) > 0 {
+		if v.lacksLatency(h.Measure) || (h.Metric == metricname.DeliveryLatency && len(all) > 0) {
 			continue
 		}
 		before := s.original.estimate(h.Measure)

@@ -45,7 +45,7 @@ func TestAdviceAfterTheLossOfACluster(t *testing.T) {
 		if none := search(t, base.With(t, c.flags...), "").NoFix; none != nil {
 			advice = none.Advice
 		}
-		if !strings.Contains(advice, c.advice) || c.advice == "" && advice != "" {
+		if !strings.Contains(advice, c.advice) || (c.advice == "" && advice != "") {
 			t.Errorf("%s: the advice is %q, want %q", c.name, advice, c.advice)
 		}
 	}

@@ -175,7 +175,7 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 			continue
 		}
 		c, rung := r.best(isEligible)
-		if c == nil || !c.trials[rung].achieves(leastGain) || !hasBudget && probes == 0 && u == optional {
+		if c == nil || !c.trials[rung].achieves(leastGain) || (!hasBudget && probes == 0 && u == optional) {
 			break
 		}
 		if fallback != nil && c.trials[rung].grade <= helps {
@@ -196,12 +196,12 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 
 // achieves reports whether a trial meets the goal, or else has a given gain.
 func (t *trial) achieves(gain float64) bool {
-	return t.grade > hidesProblem || t.grade > useless && t.gain >= gain
+	return t.grade > hidesProblem || (t.grade > useless && t.gain >= gain)
 }
 
 // canProbe reports whether the budget allows another probe after the given number of them.
 func (r *round) canProbe(u urgency, probes int) bool {
-	return r.hasBudget(u) || u == required && probes < minRequiredProbes && r.rerunner.RunsWithinLimit() > 0
+	return r.hasBudget(u) || (u == required && probes < minRequiredProbes && r.rerunner.RunsWithinLimit() > 0)
 }
 
 // probeNext simulates the next batch of candidates that could beat the best one so far, and reports whether there
@@ -211,8 +211,8 @@ func (r *round) probeNext(ctx context.Context, canProbe func() bool, isEligible 
 	best, bestRung := r.best(isEligible)
 	isSolved := best != nil && best.trials[bestRung].grade == meets
 	cannotWin := func(c *candidate) bool {
-		return isSolved && c.class == best.class ||
-			best != nil && best.trials[bestRung].grade >= barelyMeets && rankOf(c.class) > rankOf(best.class)
+		return (isSolved && c.class == best.class) ||
+			(best != nil && best.trials[bestRung].grade >= barelyMeets && rankOf(c.class) > rankOf(best.class))
 	}
 	var batch []probe
 	for _, isTop := range []bool{true, false} {
@@ -340,7 +340,7 @@ func (r *round) rate(c *candidate, v *variant, run rerun.Run) *trial {
 	case r.movesProblem(c, r.base, run):
 	case isMet && r.describeRemainder(c, v.spec, run) != "":
 		t.grade = hidesProblem
-	case isMet && (r.breaksObjective(run) || countsAckedLoss(r.goal.reported) && !guaranteesNoAckedLoss(v.spec)):
+	case isMet && (r.breaksObjective(run) || (countsAckedLoss(r.goal.reported) && !guaranteesNoAckedLoss(v.spec))):
 		t.grade = meetsAtRisk
 	case isMet && figure <= r.goal.safeBound():
 		t.grade = meets

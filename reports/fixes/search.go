@@ -113,7 +113,7 @@ func (s *search) solveOther(ctx context.Context, subject *result.Subject) (Outco
 	isForLimit := func(r *round) bool { return r.goal.Limit == limit }
 	covers := func(series []*step) bool {
 		return slices.ContainsFunc(series, func(st *step) bool { return isForLimit(st.round) }) ||
-			canEvaluate(series, &limit) && series[len(series)-1].variant.shortfall(&limit) <= limit.Bound
+			(canEvaluate(series, &limit) && series[len(series)-1].variant.shortfall(&limit) <= limit.Bound)
 	}
 	if hasLimit && slices.ContainsFunc(s.chosen, covers) {
 		return Outcome{}, nil
@@ -187,7 +187,7 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 		if st.meetsGoal {
 			next = s.nextGoal(st.variant, r.goal)
 		}
-		if next == nil || len(series) == maxSteps || st.meetsGoal && start != required {
+		if next == nil || len(series) == maxSteps || (st.meetsGoal && start != required) {
 			return series
 		}
 		urgency = optional
@@ -200,7 +200,7 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 		}
 		r = s.newRound(st.variant, next, st.variant.worstRun(&next.Limit), subject)
 		r.candidates = slices.DeleteFunc(r.candidates, func(c *candidate) bool {
-			return next.isResidue && c.class != result.FreeFix || c.isInSeries(series)
+			return (next.isResidue && c.class != result.FreeFix) || c.isInSeries(series)
 		})
 	}
 }

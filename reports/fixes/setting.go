@@ -165,7 +165,7 @@ func (u valueUnit) describe(v value) string {
 	switch {
 	case v.text != "":
 		return v.text
-	case v.number >= unlimited || (u == millis || u == duration) && v.number >= scenario.Forever.Seconds():
+	case v.number >= unlimited || ((u == millis || u == duration) && v.number >= scenario.Forever.Seconds()):
 		return "no limit"
 	case (u == millis || u == duration) && v.number >= hour && v.number < 48*hour:
 		return format.Number(v.number/hour) + " h"
@@ -276,7 +276,7 @@ func (l ladder) where(suits func(t *target, n float64) bool) ladder {
 
 // rowFor returns the setting or the choice that applies to a target, or nil.
 func (s *setting) rowFor(t *target) *setting {
-	if s.when != nil && !s.when(t) || t.lacks(s.key) {
+	if (s.when != nil && !s.when(t)) || t.lacks(s.key) {
 		return nil
 	}
 	if s.choices == nil {

@@ -238,7 +238,7 @@ func hasPrefix(metric string, prefixes ...string) bool {
 // metrics count as the producer's side, except for the records that a mirror has not written.
 func (s *site) shareOf(row *setting, side wait.Side) float64 {
 	// More consumers shorten a backlog, but a group that keeps up has none.
-	if s.isUnrecoverable || s.isInTransit && slices.Contains(row.ways, way.UnreadInLostCluster) {
+	if s.isUnrecoverable || (s.isInTransit && slices.Contains(row.ways, way.UnreadInLostCluster)) {
 		return 0
 	}
 	var ofWait, ofWays float64
@@ -339,7 +339,7 @@ func (s *site) producersIn(sc scope, side wait.Side) []*scenario.Producer {
 		if s.wait == nil || len(s.wait.Users) == 0 {
 			isBusy = peakByteRate(s.spec, p) >= minUserShare*total
 		}
-		return !isBusy || sc == ofNeighbour && slices.Contains(own, p)
+		return !isBusy || (sc == ofNeighbour && slices.Contains(own, p))
 	})
 }
 
@@ -431,7 +431,7 @@ func (s *site) services() []*scenario.Service {
 	var named, others []*scenario.Service
 	for i, calls := range s.spec.CallFanOut(entries...) {
 		v := &s.spec.Services[i]
-		if s.wait != nil && s.wait.Service == v.Name || slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == v.Name }) {
+		if (s.wait != nil && s.wait.Service == v.Name) || slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == v.Name }) {
 			named = append(named, v)
 		} else if calls > 0 {
 			others = append(others, v)

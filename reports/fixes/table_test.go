@@ -51,10 +51,10 @@ func TestEveryRowIsComplete(t *testing.T) {
 	for i, s := range settings() {
 		name := s.key + s.action
 		lacksChange := func(s setting) bool {
-			return s.ladder == nil || s.key == "" && (s.with == nil || s.action == "" && s.actionFor == nil)
+			return s.ladder == nil || (s.key == "" && (s.with == nil || (s.action == "" && s.actionFor == nil)))
 		}
 		if len(s.events)+len(s.reasons)+len(s.ways)+len(s.metrics) == 0 || s.tradeOff+s.weakens == "" ||
-			s.choices == nil && lacksChange(s) || slices.ContainsFunc(s.choices, lacksChange) {
+			(s.choices == nil && lacksChange(s)) || slices.ContainsFunc(s.choices, lacksChange) {
 			t.Errorf("row %d (%s) lacks its problems, values, overrides or trade-off", i, name)
 			continue
 		}

@@ -202,7 +202,7 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 	}
 	s.simulate(ctx, alone...)
 	for i, e := range candidates {
-		if s.hasProblem(alone[i]) || slices.Contains(helping, e) && s.doesImprovementRecur(ctx, e) {
+		if s.hasProblem(alone[i]) || (slices.Contains(helping, e) && s.doesImprovementRecur(ctx, e)) {
 			numbers = append(numbers, e+1)
 		}
 	}

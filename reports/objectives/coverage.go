@@ -97,7 +97,7 @@ func (c *trafficCoverage) activeProducersInScope(scope metricScope) []*scenario.
 	var out []*scenario.Producer
 	for i := range c.spec.Producers {
 		x := &c.spec.Producers[i]
-		if !c.producerGeneratedRecords[i] || scope.producer != "" && scope.producer != x.Name {
+		if !c.producerGeneratedRecords[i] || (scope.producer != "" && scope.producer != x.Name) {
 			continue
 		}
 		for _, t := range x.TopicIndexes() {

@@ -50,7 +50,7 @@ func (ev *objectiveEvaluator) requiredExactCount() (float64, bool) {
 	}
 	requiresZero := o.Op == scenario.OpLessEqual && o.Value == 0
 	if o.Aggregate == scenario.AggregateMax {
-		return 0, requiresZero || o.Op == scenario.OpEqual && o.Value == 0 || o.Op == scenario.OpLess && o.Value <= 1
+		return 0, requiresZero || (o.Op == scenario.OpEqual && o.Value == 0) || (o.Op == scenario.OpLess && o.Value <= 1)
 	}
 	return o.Value, requiresZero || o.Op == scenario.OpEqual
 }

@@ -64,7 +64,7 @@ func (ev *objectiveEvaluator) evaluateWithError(bias result.Bias, factor float64
 // figure and the corrected figure.
 func (ev *objectiveEvaluator) couldEqualLimit(out objectiveOutcome, bias result.Bias, factor float64) bool {
 	o := ev.objective
-	if o.Aggregate == scenario.AggregateProbability || o.Op != scenario.OpEqual && o.Op != scenario.OpNotEqual {
+	if o.Aggregate == scenario.AggregateProbability || (o.Op != scenario.OpEqual && o.Op != scenario.OpNotEqual) {
 		return false
 	}
 	return (out.estimate.Value-o.Value)*(out.estimate.Value-ev.moveLimit(o.Value, bias, factor)) < 0

@@ -181,7 +181,7 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 // objectiveLimit returns the limit that an objective sets on its metric. It returns NaN if the
 // objective limits a probability or requires that an alert never fires.
 func objectiveLimit(o *scenario.Objective) float64 {
-	if o.Aggregate == scenario.AggregateProbability || o.Alert != nil && o.Alert.Never {
+	if o.Aggregate == scenario.AggregateProbability || (o.Alert != nil && o.Alert.Never) {
 		return math.NaN()
 	}
 	return o.Value

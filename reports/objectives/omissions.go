@@ -25,7 +25,7 @@ func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOut
 	if omission == nil && comparesWithZero(ev.objective) {
 		omission = ev.results.FindNegligibleOmission(ev.metric.Name)
 	}
-	if omission == nil || out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value) {
+	if omission == nil || (out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value)) {
 		return out
 	}
 	return objectiveOutcome{reason: omission.Reason + ev.batchModelAdvice()}
@@ -49,7 +49,7 @@ func (ev *objectiveEvaluator) isTooHarmful(observed float64) bool {
 	name, _ := result.SplitMetricName(ev.metric.Name)
 	metric, _ := scenario.MetricByName(name)
 	o := ev.objective
-	isTooHigh := isUpperLimit(o.Op) || o.Op == scenario.OpEqual && observed > o.Value
+	isTooHigh := isUpperLimit(o.Op) || (o.Op == scenario.OpEqual && observed > o.Value)
 	if o.Aggregate == scenario.AggregateProbability && (isUpperLimit(o.InnerOp) || o.InnerOp == scenario.OpEqual) {
 		isTooHigh = !isTooHigh
 	}

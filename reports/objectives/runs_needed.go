@@ -166,7 +166,7 @@ func (ev *objectiveEvaluator) minRunsForQuantile(e result.Estimate, q float64) i
 		return 0
 	}
 	upper := ev.objective.Op == scenario.OpLess || ev.objective.Op == scenario.OpLessEqual
-	if open := upper && math.IsNaN(e.CI95.High) || !upper && math.IsNaN(e.CI95.Low); !open {
+	if open := (upper && math.IsNaN(e.CI95.High)) || (!upper && math.IsNaN(e.CI95.Low)); !open {
 		return 0
 	}
 	tail := q

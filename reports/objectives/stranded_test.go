@@ -43,7 +43,7 @@ func resultWithStrandedGroup(t *testing.T, isReplaced bool) *result.Set {
 	}
 	set.About = read.About
 	for i := range set.Metrics {
-		if m := &set.Metrics[i]; m.Name == "rto.consumers{group=east}" || m.Name == "rto.consumers" && !isReplaced {
+		if m := &set.Metrics[i]; m.Name == "rto.consumers{group=east}" || (m.Name == "rto.consumers" && !isReplaced) {
 			m.Unfinished = result.UnfinishedRuns{Runs: len(runs), MinElapsedSeconds: 90}
 		}
 	}
@@ -77,8 +77,8 @@ func TestObjectivesCoverAStrandedGroupUnlessItIsReplaced(t *testing.T) {
 	} {
 		for i, want := range []result.Verdict{c.needed, c.replaced} {
 			got := objectives.Evaluate(sets[i], &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
-			blamesGroup := want == noData || want == fail && strings.HasPrefix(got.Metric, "rto.")
-			if got.Verdict != want || blamesGroup && !strings.Contains(got.Words, "group east") {
+			blamesGroup := want == noData || (want == fail && strings.HasPrefix(got.Metric, "rto."))
+			if got.Verdict != want || (blamesGroup && !strings.Contains(got.Words, "group east")) {
 				t.Errorf("%+v, replaced: %t: %s (%s), want %s", c.objective, i == 1, got.Verdict, got.Words, want)
 			}
 		}

@@ -26,7 +26,7 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 	plain := o.Aggregate != scenario.AggregateProbability
 	upper := plain && isUpperLimit(o.Op)
 	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
-	decides := o.Aggregate == scenario.AggregateMax || u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution
+	decides := o.Aggregate == scenario.AggregateMax || (u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution)
 	reason := fmt.Sprintf("unfinished after %s in %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
 	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) { // Use other wording, because this metric is a sum over partitions and not an elapsed time.
 		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))

@@ -162,7 +162,7 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 	}
 	peak := maxOrZero(lag.Mean)
 	drain, hasDrain := set.Metric(metricname.LagDrain + label)
-	if peak < 1 || label != "" && hasDrain && len(result.DropNaN(drain.PerRunValues("value"))) == 0 {
+	if peak < 1 || (label != "" && hasDrain && len(result.DropNaN(drain.PerRunValues("value"))) == 0) {
 		return 0, false
 	}
 	relapses := 0

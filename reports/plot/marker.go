@@ -86,7 +86,7 @@ func (m *marker) lineStyle() draw.LineStyle {
 // isVisible reports whether the marker starts within the time axis of p. The end of the load is not
 // visible in a chart that ends with it.
 func (m *marker) isVisible(p *plot.Plot) bool {
-	return m.startSeconds < p.X.Max && (m.startSeconds >= p.X.Min || m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1))
+	return m.startSeconds < p.X.Max && (m.startSeconds >= p.X.Min || (m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1)))
 }
 
 // Plot implements plot.Plotter. The label is drawn by a labelLane.

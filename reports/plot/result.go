@@ -230,7 +230,7 @@ func distributionOf(set *result.Set, m *result.Metric) *distribution {
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	bound := theoreticalBound(set, m)
-	if len(values) < 2 || m.Mean == 0 && !(bound > 0) || m.Mean == 0 && set.Replications < 2 {
+	if len(values) < 2 || (m.Mean == 0 && !(bound > 0)) || (m.Mean == 0 && set.Replications < 2) {
 		return nil
 	}
 	d := distributionOverRuns(values, m)

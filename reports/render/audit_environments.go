@@ -53,7 +53,7 @@ func describeScope(r *audit.Report) string {
 // findings of the first environment are shown in full, unless they are about tests.
 func splitGroups(r *audit.Report) (shown, others []audit.Group) {
 	for _, g := range r.Groups() {
-		if g.IsProduction || hasNoProduction(r) && slices.Contains(g.Environments, r.Environments[0].Name) && !g.Findings[0].IsInTest() {
+		if g.IsProduction || (hasNoProduction(r) && slices.Contains(g.Environments, r.Environments[0].Name) && !g.Findings[0].IsInTest()) {
 			shown = append(shown, g)
 		} else {
 			others = append(others, g)

@@ -120,7 +120,7 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 		o := outcome{label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c)}
 		for _, f := range c.Findings {
 			isRoutine := state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == ""
-			if showsAllFindings || f.Severity == gate.SeverityWarning || !c.IsInvalid && !isRoutine {
+			if showsAllFindings || f.Severity == gate.SeverityWarning || (!c.IsInvalid && !isRoutine) {
 				o.notes = append(o.notes, checkFindingNote(f))
 			}
 		}

@@ -39,7 +39,7 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 	if !isB {
 		loser, winner, drawbacks, wins, letter, verdicts = winner, loser, wins, drawbacks, "A", inA
 	}
-	if !isB && !slices.Contains(inB, result.Fail) || slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
+	if (!isB && !slices.Contains(inB, result.Fail)) || slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
 		return nil, false
 	}
 	object := "the objective"

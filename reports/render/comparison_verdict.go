@@ -140,7 +140,7 @@ func shownDifferences(c *compare.Comparison) []difference {
 	if notable, _ := notableDifferences(c); len(notable) > 0 {
 		return notable
 	}
-	unconfirmed := slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || c.RunsNeeded == 0 && !d.differsByFactor(2) })
+	unconfirmed := slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || (c.RunsNeeded == 0 && !d.differsByFactor(2)) })
 	if !hasNotableTotalLoss(c) {
 		return unconfirmed
 	}
@@ -291,9 +291,9 @@ func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFe
 		return describeLackOfDifferences(c)
 	case !isKey || len(winsOfA)+len(winsOfB) == 0:
 		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}, false
-	case len(winsOfA) == 0 || bLosesLess && !aLosesLess:
+	case len(winsOfA) == 0 || (bLosesLess && !aLosesLess):
 		return describeRecommendation(nameB, winsOfB, winsOfA, true), false
-	case len(winsOfB) == 0 || aLosesLess && !bLosesLess:
+	case len(winsOfB) == 0 || (aLosesLess && !bLosesLess):
 		return describeRecommendation(nameA, winsOfA, winsOfB, false), false
 	}
 	sentences = describeGainAndDrawbacks(nameB, winsOfB, winsOfA, true)
@@ -384,7 +384,7 @@ func leadingDifferences(c *compare.Comparison) []difference {
 	all := shownDifferences(c)
 	if len(all) <= 1 {
 		all = append(all, slices.DeleteFunc(keyRows(c), func(d difference) bool {
-			return !(d.EstimateA.Value > 0 || d.EstimateB.Value > 0) || len(all) == 1 && d.title == all[0].title
+			return !(d.EstimateA.Value > 0 || d.EstimateB.Value > 0) || (len(all) == 1 && d.title == all[0].title)
 		})...)
 		return all[:min(len(all), maxKeyFigures)]
 	}

@@ -27,7 +27,7 @@ func causeAndFixBlocks(set *result.Set) []block {
 	isDetail := false
 	for _, line := range all {
 		if line.label != "" { // A line without a label continues the previous one.
-			isDetail = line.label == waitLabel || hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel)
+			isDetail = line.label == waitLabel || (hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel))
 		}
 		if !isDetail {
 			brief = append(brief, line)
@@ -81,7 +81,7 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 // hides the problem.
 func leavesProblem(set *result.Set, fix *result.Fix) bool {
 	e := fix.Effect
-	return describeRemainingLoss(set, fix) != "" || e != nil && (e.FailsObjective || e.HidesProblem)
+	return describeRemainingLoss(set, fix) != "" || (e != nil && (e.FailsObjective || e.HidesProblem))
 }
 
 // describeNoFix states that the search found no fix, and names up to maxTried of the changes that it tried.
@@ -207,7 +207,7 @@ func causeTopicsSuffix(set *result.Set) string {
 		return ""
 	}
 	isDestroyed := c.Metric == metricname.RecordsLostAcked && set.HasDestroyedPrimary()
-	if isDestroyed || len(topics) == 0 && slices.Contains(result.LostRecordMetricNames(), c.Metric) {
+	if isDestroyed || (len(topics) == 0 && slices.Contains(result.LostRecordMetricNames(), c.Metric)) {
 		topics = set.TopicsWithLoss(c.Metric)
 	}
 	if names := formatTopicNames(set, topics); names != "" {

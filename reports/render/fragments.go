@@ -30,7 +30,7 @@ func SummaryHTML(set, previous *result.Set) string {
 func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 	findings := collectFindings(set)
 	isMet := v.style == styleSuccess && len(set.Objectives) > 0 && set.HardwareGuess == nil
-	hasOwnHeadline := set.Years != nil || set.SurvivedFault() != "" || len(findings) > 0 && findings[0].isAboutWindows
+	hasOwnHeadline := set.Years != nil || set.SurvivedFault() != "" || (len(findings) > 0 && findings[0].isAboutWindows)
 	if !isMet || hasOwnHeadline || len(objectivesWithVerdict(previous, result.Fail)) == 0 {
 		return v
 	}

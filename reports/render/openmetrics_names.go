@@ -61,7 +61,7 @@ func firstLabelName(labels string) string {
 // prometheusName converts a kafkasim metric name to a valid Prometheus name.
 func prometheusName(base string) string {
 	return strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
+		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') {
 			return r
 		}
 		return '_'

@@ -90,7 +90,7 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 			fail("the series was left and is back")
 		case len(before) > 0 && before[len(before)-1][0] >= at:
 			fail("time does not go on")
-		case suffix == "_total" && (value < 0 || math.IsInf(value, 0) || len(before) > 0 && before[len(before)-1][1] > value):
+		case suffix == "_total" && (value < 0 || math.IsInf(value, 0) || (len(before) > 0 && before[len(before)-1][1] > value)):
 			fail("a counter that falls, or is no number from 0")
 		case math.IsNaN(value):
 			fail("not a number")

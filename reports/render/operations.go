@@ -63,8 +63,8 @@ func isOperationUnfinished(set *result.Set, metric string) bool {
 	if m, found := set.Metric(metric); found && m.Unfinished.Runs > 0 {
 		return true
 	}
-	return metric == metricname.ReassignTime && set.HasWarning(diag.ReassignmentUnfinished) ||
-		metric == metricname.RestartTime && set.HasWarning(diag.RestartUnfinished)
+	return (metric == metricname.ReassignTime && set.HasWarning(diag.ReassignmentUnfinished)) ||
+		(metric == metricname.RestartTime && set.HasWarning(diag.RestartUnfinished))
 }
 
 // describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,

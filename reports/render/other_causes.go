@@ -47,7 +47,7 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	for i := range set.Cause.Others {
 		other := &set.Cause.Others[i]
 		fixes := summarizeFixes(set, other.AsCause())
-		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) || isPartOfRootCause(set, other) && len(fixes) == 0 {
+		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) || (isPartOfRootCause(set, other) && len(fixes) == 0) {
 			continue
 		}
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})

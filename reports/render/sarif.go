@@ -113,7 +113,7 @@ func fileURI(name string) string {
 		uri.WriteString("file://")
 	}
 	for _, c := range []byte(name) {
-		if 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || strings.IndexByte("0123456789-._~/", c) >= 0 {
+		if ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || strings.IndexByte("0123456789-._~/", c) >= 0 {
 			uri.WriteByte(c)
 		} else {
 			fmt.Fprintf(&uri, "%%%02X", c)

@@ -152,7 +152,7 @@ func (l summaryList) writeTerminal(out *terminalWriter) {
 	}
 	for i, line := range l {
 		label := "  " + padRight(l.labelAt(i), widest+spacesBetweenColumns)
-		if line.label == suggestedFlagLabel || line.label == locationLabel && out.keepsWordsWhole { // A line break would end a pasted command or path.
+		if line.label == suggestedFlagLabel || (line.label == locationLabel && out.keepsWordsWhole) { // A line break would end a pasted command or path.
 			out.writeLine(out.colourize(line.style, label) + sanitizeLine(line.text))
 			continue
 		}

@@ -255,7 +255,7 @@ func faultClause(set *result.Set, f *finding) string {
 	if c.Subject == "" {
 		// Earlier releases did not test the faults. A record that a fault loses may have been sent shortly before
 		// it. A cause with a Where comes from a separate simulation. The flow model gave no time, but named the fault.
-		matters = c.Where != "" || c.At == 0 && c.Facts.NamesOnlyFault || c.At >= fault.At-time.Second && c.At <= end
+		matters = c.Where != "" || (c.At == 0 && c.Facts.NamesOnlyFault) || (c.At >= fault.At-time.Second && c.At <= end)
 	}
 	if !matters {
 		return ""

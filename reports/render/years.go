@@ -268,7 +268,7 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 func yearlyModelTables(set *result.Set) []*table {
 	y := set.Years
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
-	if y == nil || hasAcksZeroProducers && !hasAckedProducers {
+	if y == nil || (hasAcksZeroProducers && !hasAckedProducers) {
 		return nil
 	}
 	byCause := &table{title: "loss by cause", headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}

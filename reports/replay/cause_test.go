@@ -51,7 +51,7 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB, keys: {count: 100
 	} {
 		cause := findRootCause(t, text+c.rest, "batch").Results.Cause
 		isSkipped := cause.NoFix != nil && cause.NoFix.IsSkipped
-		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || isSkipped && len(cause.Steps) > 0 || cause.Why == "" {
+		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || (isSkipped && len(cause.Steps) > 0) || cause.Why == "" {
 			t.Errorf("%q: got %+v", c.rest, cause)
 		}
 	}

@@ -39,7 +39,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 		shareOfScene /= 1 + maxIncidentScenes
 	}
 	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
-	if err != nil || n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n] {
+	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
 		return err
 	}
 	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
@@ -73,7 +73,7 @@ func runToPlay(spec *scenario.Spec, set *result.Set) int {
 		return 0
 	}
 	run, values := subjects[0].Run-1, explain.ValuesByRun(set, subjects[0].Metric)
-	if run >= len(values) || values[0] > 0 && 2*values[0] >= values[run] {
+	if run >= len(values) || (values[0] > 0 && 2*values[0] >= values[run]) {
 		return 0
 	}
 	return run

@@ -115,8 +115,8 @@ func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
 	groups := [][]string{explain.LossMetrics(), {metricname.ProduceStall}, explain.DuplicateMetrics(), {metricname.LagTime}}
 	for _, group := range withFailedObjectivesFirst(set, groups) {
 		metric := explain.MetricWithLargestMean(set, group)
-		if metric == "" || r.yearlyIncidents == nil || !failsObjective(set, metric) &&
-			(set.Cause != nil || metric == metricname.LagTime) {
+		if metric == "" || r.yearlyIncidents == nil || (!failsObjective(set, metric) &&
+			(set.Cause != nil || metric == metricname.LagTime)) {
 			continue
 		}
 		x, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)

@@ -141,7 +141,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 		l.AppliesToEachRun = !isDistribution
 	case scenario.AggregateNone, scenario.AggregateMean, scenario.AggregateMedian:
 	}
-	isUpperBound := op == scenario.OpLess || op == scenario.OpLessEqual || op == scenario.OpEqual && value == 0
+	isUpperBound := op == scenario.OpLess || op == scenario.OpLessEqual || (op == scenario.OpEqual && value == 0)
 	switch {
 	case o.Alert != nil:
 		return l, false

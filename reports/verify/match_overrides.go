@@ -29,7 +29,7 @@ func MatchOverrides(measured *result.Set, original []scenario.Override, parse fu
 	for _, defaults := range former {
 		changes := slices.Concat(unseeded, defaults)
 		spec := parse(changes)
-		if spec == nil || !wasMeasured(spec) && !wasMeasured(parse(slices.Concat(original, defaults))) {
+		if spec == nil || (!wasMeasured(spec) && !wasMeasured(parse(slices.Concat(original, defaults)))) {
 			continue
 		}
 		measured.SpecSHA256 = spec.SHA256

@@ -66,7 +66,7 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		"predicted range": {line.Predicted.Low, []result.Figure{1, 0.33333, result.Figure(nan)}},
 		"measured":        {line.Measured.High, []result.Figure{4, 2, 1}},
 	} {
-		same := func(a, b result.Figure) bool { return a == b || math.IsNaN(float64(a)) && math.IsNaN(float64(b)) }
+		same := func(a, b result.Figure) bool { return a == b || (math.IsNaN(float64(a)) && math.IsNaN(float64(b))) }
 		if !slices.EqualFunc(c.got, c.want, same) {
 			t.Errorf("%s: %v, want %v", name, c.got, c.want)
 		}

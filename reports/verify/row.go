@@ -222,7 +222,7 @@ func (r *metricRowState) isDuplicateOf(other *metricRowState) bool {
 
 func sameValues(a, b []float64, tolerance float64) bool {
 	return slices.EqualFunc(a, b, func(x, y float64) bool {
-		return math.Abs(x-y) <= tolerance*math.Abs(y) || math.IsNaN(x) && math.IsNaN(y)
+		return math.Abs(x-y) <= tolerance*math.Abs(y) || (math.IsNaN(x) && math.IsNaN(y))
 	})
 }
 

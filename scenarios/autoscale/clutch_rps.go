@@ -124,7 +124,7 @@ func (c *clutchRPSScaler) updateSetPoint() {
 	if c.observedRates.quantile(0.99)*setPointQuantile > setPoint {
 		setPoint *= 1.1
 	}
-	if setPoint == 0 || setPoint >= 0.95*c.targetRatePerMember && setPoint <= 1.05*c.targetRatePerMember {
+	if setPoint == 0 || (setPoint >= 0.95*c.targetRatePerMember && setPoint <= 1.05*c.targetRatePerMember) {
 		return
 	}
 	sum := 0.0

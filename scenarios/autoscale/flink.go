@@ -188,7 +188,7 @@ func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, pa
 	desired := min(max(unclamped, f.minMembers), maxMembers)
 	aligned := alignToPartitions(desired, partitions, maxMembers)
 	switch {
-	case desired > n && aligned <= n || desired < n && aligned >= n || desired == n && unclamped > n && maxMembers == partitions:
+	case (desired > n && aligned <= n) || (desired < n && aligned >= n) || (desired == n && unclamped > n && maxMembers == partitions):
 		return n, AtPartitionCount // Keep the size, because the size limits and the rounding to a divisor of the partition count cancel the change.
 	case desired < unclamped:
 		return aligned, AtMaximum

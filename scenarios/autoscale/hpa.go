@@ -192,7 +192,7 @@ func (h *hpaController) scaleUpLimit(now time.Duration, n int) int {
 		if p.Share > 0 {
 			allowed = int(math.Ceil(float64(h.membersAtPeriodStart(now, n, p.Period)) * (1 + p.Share)))
 		}
-		if i == 0 || rules.Select == SelectMax && allowed > limit || rules.Select == SelectMin && allowed < limit {
+		if i == 0 || (rules.Select == SelectMax && allowed > limit) || (rules.Select == SelectMin && allowed < limit) {
 			limit = allowed
 		}
 	}
@@ -211,7 +211,7 @@ func (h *hpaController) scaleDownLimit(now time.Duration, n int) int {
 		if p.Share > 0 {
 			allowed = int(float64(h.membersAtPeriodStart(now, n, p.Period)) * (1 - p.Share))
 		}
-		if i == 0 || rules.Select == SelectMax && allowed < limit || rules.Select == SelectMin && allowed > limit {
+		if i == 0 || (rules.Select == SelectMax && allowed < limit) || (rules.Select == SelectMin && allowed > limit) {
 			limit = allowed
 		}
 	}

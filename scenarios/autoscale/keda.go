@@ -133,7 +133,7 @@ func (k *kedaScaler) readTrigger(now time.Duration, state *GroupState) (kedaRead
 func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
 	if k.isTriggerActive {
 		k.lastActiveAt = now
-		if n == 0 || k.idleMemberCount >= 0 && n < k.minMembers {
+		if n == 0 || (k.idleMemberCount >= 0 && n < k.minMembers) {
 			return max(1, k.minMembers)
 		}
 		return n
@@ -182,7 +182,7 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 		d.LimitedBy = NearPartitionCount
 	case d.LimitedBy == NotLimited && isCapped && d.Members >= recommended:
 		d.LimitedBy = AtPartitionCount
-	case n == 0 || d.LimitedBy == NotLimited && withinTolerance:
+	case n == 0 || (d.LimitedBy == NotLimited && withinTolerance):
 		d.LimitedBy = WithinTolerance
 	case d.LimitedBy == AtMinimum && !k.isTriggerActive && k.minMembers == 0:
 		d.LimitedBy = CoolingDown // The HPA cannot scale to zero; the KEDA operator will do that when its cooldown ends.

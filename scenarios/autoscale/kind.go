@@ -101,5 +101,5 @@ func NeedsPerPartitionOffsets(config *Config) bool {
 // except with an HPA, which observes the total lag. The age of the oldest record always refers to
 // the whole group.
 func (c *Config) IsPerMemberMetric(metric string) bool {
-	return metric == "records_per_second" || metric == "cpu" || metric == "lag" && !c.kind().UsesHPA
+	return metric == "records_per_second" || metric == "cpu" || (metric == "lag" && !c.kind().UsesHPA)
 }

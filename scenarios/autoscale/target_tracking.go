@@ -65,7 +65,7 @@ func (t *targetTrackingScaler) Evaluate(state *GroupState) Decision {
 		t.metricSampleCount++
 	}
 	isPointComplete := t.dataPointTicker.advanceIfDue(now)
-	if !ok || isPointComplete && t.metricSampleCount == 0 {
+	if !ok || (isPointComplete && t.metricSampleCount == 0) {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
 	// Base the desired size on the ready members, because members that are still starting do not

@@ -12,7 +12,7 @@ func Suggest(name string, candidates []string) string {
 		return nearest
 	}
 	for _, c := range candidates {
-		if len(name) >= 4 && (strings.HasPrefix(c, name) || strings.HasPrefix(name, c) && len(c) >= 4) {
+		if len(name) >= 4 && (strings.HasPrefix(c, name) || (strings.HasPrefix(name, c) && len(c) >= 4)) {
 			return c
 		}
 	}

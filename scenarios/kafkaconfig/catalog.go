@@ -85,7 +85,7 @@ func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name str
 	for i := range groups {
 		for e := range groups[i].SettingsForScope(scope) {
 			prefix, isFamily := strings.CutSuffix(e.Name, "*")
-			if e.Name == name || isFamily && strings.HasPrefix(name, prefix) {
+			if e.Name == name || (isFamily && strings.HasPrefix(name, prefix)) {
 				return &groups[i], e
 			}
 		}
@@ -166,7 +166,7 @@ func (e UnusedSetting) MatchesAssumedValue(value string) bool {
 	for assumed := range strings.SplitSeq(e.AssumedValues, "|") {
 		assumed, orMore := strings.CutSuffix(assumed, "+")
 		limit, err := strconv.ParseFloat(assumed, 64)
-		if strings.EqualFold(value, assumed) || parseErr == nil && err == nil && (v == limit || orMore && v > limit) {
+		if strings.EqualFold(value, assumed) || (parseErr == nil && err == nil && (v == limit || (orMore && v > limit))) {
 			return true
 		}
 	}

@@ -40,7 +40,7 @@ func (l ClientLibrary) Catalog(scope SettingScope, version LibraryVersion) *Clie
 	c.Version = version
 	c.harmless, c.unmodelled = l.unusedSettings()
 	c.Rules = slices.DeleteFunc(l.Rules(scope), func(rule SettingRule) bool {
-		return c.IsInOtherVersionsOnly(rule.Name) || l == FranzGo && scope.FranzGoReplacementHint(rule.Name) != ""
+		return c.IsInOtherVersionsOnly(rule.Name) || (l == FranzGo && scope.FranzGoReplacementHint(rule.Name) != "")
 	})
 	if !c.SupportsProtocol(Cooperative) {
 		delete(c.dialect.assignors, cooperativeSticky)
@@ -152,8 +152,8 @@ func (c *ClientCatalog) ModelledNames() []string { return c.Scope.modelledNames(
 // IsModelled reports whether the simulation uses the setting or client option with a canonical name.
 func (c *ClientCatalog) IsModelled(name string) bool {
 	_, hasRule := FindRule(c.Rules, name)
-	becomesKey := name == "enable.auto.commit" || name == "group.protocol" || name == "processing.guarantee" && c.usesJavaNames()
-	return hasRule || c.IsOption(name) || becomesKey && c.Scope == ConsumerScope
+	becomesKey := name == "enable.auto.commit" || name == "group.protocol" || (name == "processing.guarantee" && c.usesJavaNames())
+	return hasRule || c.IsOption(name) || (becomesKey && c.Scope == ConsumerScope)
 }
 
 func (c *ClientCatalog) usesJavaNames() bool { return c.Library == Java || c.Library == FranzGo }
@@ -208,7 +208,7 @@ func (c *ClientCatalog) lifetime(name string) settingLifetime {
 // the library, or removed before it.
 func (c *ClientCatalog) IsInOtherVersionsOnly(name string) bool {
 	l := c.lifetime(name)
-	return c.Version.IsBefore(l.added) || l.removed != LibraryVersion{} && !c.Version.IsBefore(l.removed)
+	return c.Version.IsBefore(l.added) || (l.removed != LibraryVersion{} && !c.Version.IsBefore(l.removed))
 }
 
 // SupportsProtocol reports whether a group can use a rebalance protocol with this library.
@@ -357,7 +357,7 @@ func (c *ClientCatalog) suggestName(name string) string {
 	const maxTypos = 2
 	nearest := diag.Suggest(dotted(name), candidates)
 	completed := completeSettingName(name, candidates)
-	if len(completed) == 0 || nearest != "" && diag.EditDistance(dotted(name), nearest) <= maxTypos {
+	if len(completed) == 0 || (nearest != "" && diag.EditDistance(dotted(name), nearest) <= maxTypos) {
 		return written[nearest]
 	}
 	for i := range completed {

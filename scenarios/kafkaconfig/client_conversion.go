@@ -108,14 +108,14 @@ func (c *ClientCatalog) Conflicts(all []Setting) []diag.Problem {
 // transactional producer. They may replace the settings for which canReplace is true.
 func (c *ClientCatalog) RequiredCompanions(settings []Setting, canReplace func(Setting) bool) (required []Setting) {
 	idempotence, _ := FindSetting(settings, "enable.idempotence")
-	if c.Scope != ProducerScope || idempotence.Value != "true" && !HasSetting(settings, "transactional.id") {
+	if c.Scope != ProducerScope || (idempotence.Value != "true" && !HasSetting(settings, "transactional.id")) {
 		return nil
 	}
 	candidates := slices.DeleteFunc([]Setting{
 		{Name: "enable.idempotence", Value: "true"}, {Name: "acks", Value: "all"}, {Name: "max.in.flight.requests.per.connection", Value: "1"},
 	}, func(candidate Setting) bool {
 		existing, isSet := FindSetting(settings, candidate.Name)
-		return isSet && !canReplace(existing) || !c.IsModelled(candidate.Name)
+		return (isSet && !canReplace(existing)) || !c.IsModelled(candidate.Name)
 	})
 	fewest := len(c.Conflicts(settings))
 	for subset := 1; subset < 1<<len(candidates) && fewest > 0; subset++ { // Every subset comes before those that contain it.

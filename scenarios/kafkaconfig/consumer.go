@@ -293,7 +293,7 @@ func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config
 	least := broker.GroupMinSessionTimeout
 	most := broker.GroupMaxSessionTimeout
 	s, ok := FindSetting(settings, "session.timeout.ms")
-	if protocol.IsBrokerAssigned() || config.SessionTimeout >= least && config.SessionTimeout <= most {
+	if protocol.IsBrokerAssigned() || (config.SessionTimeout >= least && config.SessionTimeout <= most) {
 		return nil
 	}
 	const bounds = "session.timeout.ms (%v) must be between the cluster's group.min.session.timeout.ms (%v) and group.max.session.timeout.ms (%v)"

@@ -113,7 +113,7 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 		}
 	}
 	c, known = BrokerScope.classifyDefinedSetting(setting, value)
-	return c, known && (c.Status == NoEffectOnResults || c.Status == InvalidValue || c.Status == ValueAssumedByModels && BrokerScope.rejectionMessage(setting) == "")
+	return c, known && (c.Status == NoEffectOnResults || c.Status == InvalidValue || (c.Status == ValueAssumedByModels && BrokerScope.rejectionMessage(setting) == ""))
 }
 
 // unmodelledLibrdkafkaSettings returns the librdkafka settings that can change the results and have no

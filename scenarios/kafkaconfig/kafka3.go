@@ -35,7 +35,7 @@ const removedJMXSetting = "auto.include.jmx.reporter"
 
 // hadSettingInKafka3 reports whether Kafka 4.0 removed a setting of the scope.
 func (s SettingScope) hadSettingInKafka3(name string) bool {
-	return (s == BrokerScope || s == TopicScope) && IsRemovedInKafka4(name) || name == removedJMXSetting
+	return ((s == BrokerScope || s == TopicScope) && IsRemovedInKafka4(name)) || name == removedJMXSetting
 }
 
 // Settings of tiered storage. In Kafka 3.9, the first is the default of the second.

@@ -50,7 +50,7 @@ func evaluateProduct(text string) (result string, ok bool) {
 		case unit > 0 && !isDuration:
 			product = product * float64(unit)
 			isDuration = true
-		case err != nil || hasShift && shiftErr != nil:
+		case err != nil || (hasShift && shiftErr != nil):
 			return "", false
 		default:
 			product *= math.Ldexp(v, bits)

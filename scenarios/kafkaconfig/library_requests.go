@@ -53,7 +53,7 @@ func incompatibilities() []Incompatibility {
 // reports whether the client is older than a release. isKafka40 includes those that only Kafka 4.0.0 has.
 func (l ClientLibrary) Incompatibilities(isBefore func(release LibraryVersion) bool, isKafka40 bool) []Incompatibility {
 	return slices.DeleteFunc(incompatibilities(), func(row Incompatibility) bool {
-		return row.library != l || !isBefore(row.FixedIn) || row.IsOnlyIn400 && !isKafka40
+		return row.library != l || !isBefore(row.FixedIn) || (row.IsOnlyIn400 && !isKafka40)
 	})
 }
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A LibraryVersion is the major, minor and patch version of a client library. The zero value stands
@@ -70,7 +70,7 @@ func (l ClientLibrary) earlierDefaultsFor(scope SettingScope, version LibraryVer
 		return nil
 	}
 	return slices.DeleteFunc(l.definition().earlier[scope-ProducerScope], func(e earlierDefaults) bool {
-		return !version.IsBefore(e.before) || e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings)
+		return !version.IsBefore(e.before) || (e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings))
 	})
 }
 

@@ -110,7 +110,7 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	}
 	client := s == ProducerScope || s == ConsumerScope
 	switch {
-	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
+	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) || (client && IsLibrdkafkaSetting(name)):
 		return false
 	case !inFile || ExplainAlias(s, name) != "":
 		return true

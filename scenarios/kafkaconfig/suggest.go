@@ -117,6 +117,6 @@ func isTimeUnitWord(word string) bool {
 
 // isSimilarWord reports whether word is other, its beginning, or a misspelling of it.
 func isSimilarWord(word, other string) bool {
-	return len(word) >= 4 && strings.HasPrefix(other, word) || word == "retry" && other == "retries" || word == "assignor" && other == "assignment" ||
-		min(len(word), len(other)) >= 5 && diag.EditDistance(word, other) <= 1+len(word)/10
+	return (len(word) >= 4 && strings.HasPrefix(other, word)) || (word == "retry" && other == "retries") || (word == "assignor" && other == "assignment") ||
+		(min(len(word), len(other)) >= 5 && diag.EditDistance(word, other) <= 1+len(word)/10)
 }

@@ -115,7 +115,7 @@ func (c *TopicConfig) TieredConflict(broker *BrokerTieredConfig) string {
 		return "local.retention.ms must not exceed retention.ms; lower it, or raise retention.ms"
 	case t.LocalRetentionBytes > c.RetentionBytes:
 		return "local.retention.bytes must not exceed retention.bytes; lower it, or raise retention.bytes"
-	case t.CopyDisabled && (t.LocalRetentionTime >= 0 && t.LocalRetentionTime != c.RetentionTime || t.LocalRetentionBytes >= 0 && t.LocalRetentionBytes != c.RetentionBytes):
+	case t.CopyDisabled && ((t.LocalRetentionTime >= 0 && t.LocalRetentionTime != c.RetentionTime) || (t.LocalRetentionBytes >= 0 && t.LocalRetentionBytes != c.RetentionBytes)):
 		return "with remote.log.copy.disable, the brokers keep the whole log; set local.retention.ms and local.retention.bytes to -2"
 	}
 	return ""

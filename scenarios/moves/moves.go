@@ -143,7 +143,7 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 			continue
 		}
 		n := p.replicasInSameRack(replicas, i, b)
-		if n < fewestInRack || n == fewestInRack && p.hasMoreReplicas(best, b) {
+		if n < fewestInRack || (n == fewestInRack && p.hasMoreReplicas(best, b)) {
 			best = b
 			fewestInRack = n
 		}
@@ -152,7 +152,7 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 }
 
 func (p *planner[B]) hasMoreReplicas(a, b B) bool {
-	return p.topicReplicaCountByBroker[a] > p.topicReplicaCountByBroker[b] || p.topicReplicaCountByBroker[a] == p.topicReplicaCountByBroker[b] && p.replicaCountByBroker[a] > p.replicaCountByBroker[b]
+	return p.topicReplicaCountByBroker[a] > p.topicReplicaCountByBroker[b] || (p.topicReplicaCountByBroker[a] == p.topicReplicaCountByBroker[b] && p.replicaCountByBroker[a] > p.replicaCountByBroker[b])
 }
 
 // replicasInSameRack returns how many replicas other than replica i are in the rack of broker b.

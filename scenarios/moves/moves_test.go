@@ -53,7 +53,7 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 					moved++
 				}
 			}
-			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || c.request.RackByBroker[0] != "" && len(racks) != 3 {
+			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || (c.request.RackByBroker[0] != "" && len(racks) != 3) {
 				t.Errorf("%s: partition %d is on %v", name, p, to)
 			}
 		}

@@ -230,7 +230,7 @@ func waitForBrokerMessage(broker int) string { return fmt.Sprintf("wait for brok
 // has been unavailable longest, or 0 if there is none.
 func (o *Operator) countUnavailableBrokers(now time.Duration, s *ClusterState) (count, longestDown int) {
 	for i, b := range s.BrokerStates {
-		if b == Serving || b == Removed || o.restartPhase == phaseBrokerDown && o.rollingRestarts[0].BrokerIDs[o.restartingBrokerIndex] == i+1 {
+		if b == Serving || b == Removed || (o.restartPhase == phaseBrokerDown && o.rollingRestarts[0].BrokerIDs[o.restartingBrokerIndex] == i+1) {
 			o.lastServingAtByBroker[i] = now
 			continue
 		}

@@ -23,7 +23,7 @@ func PartitionBlocksRestart(replicas, isr, minISR int, brokerInISR bool) bool {
 	if replicas <= minISR {
 		return false // Allow the restart, because waiting cannot help: any restart drops this ISR below min.insync.replicas.
 	}
-	return isr < minISR || isr == minISR && brokerInISR
+	return isr < minISR || (isr == minISR && brokerInISR)
 }
 
 // A queuedPod is a broker pod that Strimzi's current reconciliation has yet to process.

@@ -111,7 +111,7 @@ func faultKindDecoder(dst *yamlValue[scenario.FaultKind]) decoder {
 	decode := d.decode
 	d.decode = func(r *parser, label string, n *node) {
 		scope, _, _ := strings.Cut(n.Text, "_")
-		if n.Kind != scalarNode || scope != "region" && scope != "cluster" && scope != "datacenter" {
+		if n.Kind != scalarNode || (scope != "region" && scope != "cluster" && scope != "datacenter") {
 			decode(r, label, n)
 			return
 		}

@@ -31,7 +31,7 @@ func parseVersion(text string) (scenario.Version, error) {
 		}
 	}
 	switch {
-	case err != nil || major == "3" && n > 9:
+	case err != nil || (major == "3" && n > 9):
 		return 0, errors.New(`is not a version of Kafka; write it as in "4.3"`)
 	case major == "3" && n >= oldestKRaftMinor:
 		return scenario.V37, nil

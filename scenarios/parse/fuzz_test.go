@@ -49,7 +49,7 @@ func FuzzParse(f *testing.F) {
 		}
 		_ = RenderProblems(source, problems)
 		for _, p := range problems {
-			if p.Message == "" || p.Line < 0 || p.Line > 0 && p.Column < 1 {
+			if p.Message == "" || p.Line < 0 || (p.Line > 0 && p.Column < 1) {
 				t.Errorf("a problem without a place or words: %+v", p)
 			}
 		}
@@ -97,7 +97,7 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 		}
 	}
 	for _, g := range s.Groups {
-		if len(g.Topics) == 0 || !slices.IsSorted(g.Topics) || g.Topics[len(g.Topics)-1] >= len(s.Topics) || g.Processing.Threads < 1 || g.Members < 1 && g.Autoscaler == nil {
+		if len(g.Topics) == 0 || !slices.IsSorted(g.Topics) || g.Topics[len(g.Topics)-1] >= len(s.Topics) || g.Processing.Threads < 1 || (g.Members < 1 && g.Autoscaler == nil) {
 			t.Errorf("group %+v", g)
 		}
 	}

@@ -178,7 +178,7 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 // summed. It returns "" if the name is not a known lag metric.
 func LagMetric(name string) string {
 	s, known := lookupMonitoringMetric(name)
-	if !known || s.measuredQuantity != "lag" && s.measuredQuantity != "lag_time" {
+	if !known || (s.measuredQuantity != "lag" && s.measuredQuantity != "lag_time") {
 		return ""
 	}
 	return s.autoscalerMetricName(aggregateSum)

@@ -99,7 +99,7 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 	d := r.detectClient(file)
 	library, version := d.clientAndVersion(prefix)
 	switch client := owner.Use("client"); {
-	case library == "" || client != nil && client.Text != library:
+	case library == "" || (client != nil && client.Text != library):
 		return client
 	case client != nil || d.stored != nil:
 	case r.detectedClientProblem != "":

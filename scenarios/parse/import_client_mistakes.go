@@ -75,7 +75,7 @@ func findMisspelledSetting(name string, settings settingNameIndex) (meant string
 	sorted := func(text string) []rune { return slices.Sorted(slices.Values([]rune(text))) }
 	for known, setting := range settings { // order: the smallest match is chosen.
 		edits := diag.EditDistance(name, known)
-		isTypo := edits == 1 || edits <= editsOfSwap && slices.Equal(sorted(name), sorted(known))
+		isTypo := edits == 1 || (edits <= editsOfSwap && slices.Equal(sorted(name), sorted(known)))
 		if isTypo && len(known) >= minLength && (meant == "" || setting < meant) {
 			meant = setting
 		}

@@ -34,7 +34,7 @@ func dropVersionOfReplacedLibrary(owner, library *node) {
 	}
 	// An override of the version belongs to the new library, unless an earlier override selected another.
 	previous := valueWhenSet(library, version)
-	if !previous.HasText(library.Text) && (version.Line > 0 || previous != nil && previous.Line < 0) {
+	if !previous.HasText(library.Text) && (version.Line > 0 || (previous != nil && previous.Line < 0)) {
 		owner.Delete("client_version")
 	}
 }
@@ -56,7 +56,7 @@ type clientSwitch struct {
 func (r *parser) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *node, client clientKeys) {
 	target := r.catalogFor(scope, client)
 	s := &clientSwitch{parser: r, owner: owner, client: client, target: target}
-	if !s.isCarried(&node{}) || client.library != nil && !client.library.HasText(target.Library.Name()) {
+	if !s.isCarried(&node{}) || (client.library != nil && !client.library.HasText(target.Library.Name())) {
 		return
 	}
 	s.dropUnsupportedKeys()
@@ -138,7 +138,7 @@ func (s *clientSwitch) carryOver(e mapEntry) bool {
 		return false
 	}
 	from := s.sourceOf(e)
-	if from == nil || !from.SelectsDefault(e.Key, e.Value.Text) && from.CheckValue(e.Key, e.Value.Text) != nil {
+	if from == nil || (!from.SelectsDefault(e.Key, e.Value.Text) && from.CheckValue(e.Key, e.Value.Text) != nil) {
 		return false
 	}
 	c := s.target.Convert(from, e.Key, e.Value.Text)

@@ -171,12 +171,12 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
-	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic
+	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || (len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic)
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		written := h.property
 		f.expand(&h.property)
 		h.value = f.filter.toKafkaValue(h)
-		isOwn := h.line > 0 && h.kafkaName != membersKey && (h.scope == f.owner.scope && h.precedence >= 0 || f.owner.scope.IsExclusiveSetting(h.kafkaName))
+		isOwn := h.line > 0 && h.kafkaName != membersKey && ((h.scope == f.owner.scope && h.precedence >= 0) || f.owner.scope.IsExclusiveSetting(h.kafkaName))
 		exists = exists || isOwn
 		if isOwn && c.Line == 0 {
 			c.Location = h.exported("").Location
@@ -233,7 +233,7 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 		i = len(c.Settings)
 		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()}})
 	}
-	if s := &c.Settings[i]; s.Value != "0" && s.Value != "1" || s.File == "" && !s.IsDefault {
+	if s := &c.Settings[i]; (s.Value != "0" && s.Value != "1") || (s.File == "" && !s.IsDefault) {
 		s.Doubt = reason
 		s.Location = at
 	}

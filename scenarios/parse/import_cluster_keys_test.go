@@ -84,7 +84,7 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		}
 		checkWarning(t, messages, c.cluster+" "+c.file, caveatsOf(s), c.want)
 		cluster := &s.Clusters[0]
-		if cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && cluster.Version.IsBefore(scenario.V41) {
+		if cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || (cluster.ELR && cluster.Version.IsBefore(scenario.V41)) {
 			t.Errorf("%q: %d controllers, a session of %v", c.file, cluster.Controllers, cluster.Config.SessionTimeout)
 		}
 	}

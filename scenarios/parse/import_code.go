@@ -108,7 +108,7 @@ func (c *codeImporter) valuesOf(s *inventory.CodeSetting, name string) (values [
 	for _, p := range s.Values {
 		p, ok := c.resolver.Resolve(p)
 		// kafka.NewWriter takes 0 for an unset value.
-		if p.Value == "" || c.catalog.SelectsDefault(s.Name, p.Value) || c.code.Library == kafkaconfig.KafkaGo && c.Framework != "" && p.Value == "0" {
+		if p.Value == "" || c.catalog.SelectsDefault(s.Name, p.Value) || (c.code.Library == kafkaconfig.KafkaGo && c.Framework != "" && p.Value == "0") {
 			mayBeUnset = true
 			continue
 		}
@@ -193,10 +193,10 @@ func (c *codeImporter) importEarlyCommit() {
 	if early.NeedsAutoCommit {
 		setting := c.find(autoCommitSetting)
 		storesItself := c.defaultOf(offsetStoreSetting) != "false" && c.code.Library == kafkaconfig.Librdkafka
-		if setting != nil && setting.Value == "false" || c.defaultOf(autoCommitSetting) == "false" && setting == nil || storesItself {
+		if (setting != nil && setting.Value == "false") || (c.defaultOf(autoCommitSetting) == "false" && setting == nil) || storesItself {
 			return
 		}
-		isUnknown := c.code.Source == inventory.UnknownSource && c.files == nil || slices.ContainsFunc(c.code.Settings, func(s inventory.CodeSetting) bool {
+		isUnknown := (c.code.Source == inventory.UnknownSource && c.files == nil) || slices.ContainsFunc(c.code.Settings, func(s inventory.CodeSetting) bool {
 			name, _ := c.catalog.Canonical(s.Name, "")
 			return name == autoCommitSetting
 		})

@@ -189,12 +189,12 @@ func normalizePropertyName(name string) string {
 // equal. In a name that comes from an environment variable, all separators are dots.
 func cutRelaxedPrefix(name, prefix string, isEnv bool) (rest string, matched bool) {
 	for _, c := range []byte(strings.ToLower(prefix)) {
-		for c != '.' && name != "" && (name[0] == '-' || name[0] == '_' || isEnv && name[0] == '.') {
+		for c != '.' && name != "" && (name[0] == '-' || name[0] == '_' || (isEnv && name[0] == '.')) {
 			name = name[1:]
 		}
 		switch {
 		case c == '-':
-		case name == "" || name[0]|0x20 != c && name[0] != c:
+		case name == "" || (name[0]|0x20 != c && name[0] != c):
 			return "", false
 		default:
 			name = name[1:]

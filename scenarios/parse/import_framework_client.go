@@ -36,7 +36,7 @@ func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettin
 	var s clientSettings
 	chosen, channels := c.chooseChannel(file.knownProperties)
 	isIrrelevant := func(h settingMatch) bool {
-		return h.channelName != "" && h.channelName != chosen || h.kafkaName == channelTopicMarker || h.kafkaName == channelTransportMarker
+		return (h.channelName != "" && h.channelName != chosen) || h.kafkaName == channelTopicMarker || h.kafkaName == channelTransportMarker
 	}
 	custom, ambiguous := c.findSettingsInCustomProperties(file.customProperties)
 	if slices.Contains(c.modelledSettings, "acks") {
@@ -98,7 +98,7 @@ func classifyProperties(filter settingFilter, all []property, names settingNameI
 		}
 		switch {
 		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // Skip a broker container's variables when importing client settings.
-		case !ok || h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == "":
+		case !ok || (h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == ""):
 			s.customProperties = append(s.customProperties, p)
 			if filter.isClientSetting(setting) && (clue.NamesKafka(before) || isKafkaSpecific(setting)) {
 				s.kafkaLikeCustomCount++
@@ -158,7 +158,7 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 	for _, name := range c.identifyingNames {
 		for _, channel := range all {
 			function, _ := splitChannelName(channel)
-			if rest, same := cutRelaxedPrefix(channel, name, true); same && rest == "" || function == name || valueOf(channel, "group.id") == name ||
+			if rest, same := cutRelaxedPrefix(channel, name, true); (same && rest == "") || function == name || valueOf(channel, "group.id") == name ||
 				slices.Contains(strings.Split(valueOf(channel, channelTopicMarker), ","), name) {
 				return channel, nil
 			}
@@ -184,7 +184,7 @@ func (c *settingsOwner) candidateChannels(matches []settingMatch, valueOf func(c
 	for _, h := range matches {
 		transport := strings.ToLower(valueOf(h.channelName, channelTransportMarker))
 		_, scope := splitChannelName(h.channelName)
-		if h.channelName == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
+		if h.channelName == "" || (transport != "" && !strings.Contains(transport, "kafka")) || (scope != 0 && scope != c.scope) {
 			continue
 		}
 		if !slices.Contains(all, h.channelName) {
@@ -253,7 +253,7 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 		confidence := 0 // Score how likely it is that the property belongs to this client.
 		for i, evidence := range []bool{
 			isKafkaSpecific(name), role.MatchString(before),
-			clue.NamesKafka(before) || listsBrokers(all, before) || isKafkaSpecific(name) && isOnlyRole(before),
+			clue.NamesKafka(before) || listsBrokers(all, before) || (isKafkaSpecific(name) && isOnlyRole(before)),
 			slices.ContainsFunc(c.identifyingNames, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),
 		} {
 			if evidence {

@@ -15,7 +15,7 @@ func frameworkKeyValues() []string { return []string{"streams", "connect", "spri
 // names the meaning that they have in the framework's file. It leaves Kafka's names unchanged.
 func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node) {
 	config := group.Use("config")
-	if config == nil || group.Use("client") != nil && !group.Use("client").HasText("java") {
+	if config == nil || (group.Use("client") != nil && !group.Use("client").HasText("java")) {
 		return
 	}
 	selected := textOrEmpty(group.Use("framework"))
@@ -97,7 +97,7 @@ func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
 	case err != nil || n < 1:
 		r.errorf(e.Value.Position, "%s must be a whole number of at least 1", e.Key)
 	case group.Use(key).HasText(e.Value.Text):
-	case group.Use(key) != nil || hasAutoscaler && key == membersKey:
+	case group.Use(key) != nil || (hasAutoscaler && key == membersKey):
 		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size", e.Key, entryName(group))
 	case hasAutoscaler:
 		group.Entries = append(group.Entries, mapEntry{Key: concurrencyKey, Position: e.Position, Value: e.Value})

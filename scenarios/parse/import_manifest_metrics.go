@@ -42,7 +42,7 @@ func (m monitoringMetric) autoscalerMetricName(aggregation partitionAggregation)
 	switch {
 	case m.measuredQuantity != "lag" || m.granularity == perMember:
 		return m.measuredQuantity
-	case m.granularity == worstPartition || m.granularity == perPartition && aggregation == aggregateMax:
+	case m.granularity == worstPartition || (m.granularity == perPartition && aggregation == aggregateMax):
 		return "max_lag"
 	case m.granularity == perPartition && aggregation == aggregateAverage:
 		return "average_lag"

@@ -65,7 +65,7 @@ func (m *manifestImport) translateKafkaTopic(n *node) {
 func (r *parser) kafkaResourceOf(root, topic *node) *node {
 	for _, c := range clusterNodes(root) {
 		clusterName := topic.Use("cluster")
-		if c.Key != "" && !clusterName.HasText(c.Key) || c.Value.Use("from") == nil {
+		if (c.Key != "" && !clusterName.HasText(c.Key)) || c.Value.Use("from") == nil {
 			continue
 		}
 		problems := len(r.problems)

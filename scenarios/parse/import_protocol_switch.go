@@ -21,7 +21,7 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 	protocol := textOrEmpty(selector)
 	switch {
 	case setting == nil || protocol == "share":
-	case selector == nil || isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer"):
+	case selector == nil || (isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer")):
 		group.Delete("protocol")
 		selector = setting
 		protocol = strings.ToLower(setting.Text)

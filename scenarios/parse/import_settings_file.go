@@ -238,7 +238,7 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 func (s *settingsImporter) shouldDowngradeErrorToWarning(h settingMatch) bool {
 	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
 	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||
-		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // A KAFKA_ variable is checked strictly only if it starts its line (no "export").
+		(strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text)) // A KAFKA_ variable is checked strictly only if it starts its line (no "export").
 	return !isStrict || h.precedence < 0
 }
 
@@ -269,7 +269,7 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 // protocol: key. The key replaces the protocol and assignor settings, and the consumer protocol
 // takes its timeouts from the broker.
 func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node) bool {
-	if protocol == nil || h.line > 0 && !s.shouldDowngradeErrorToWarning(h) {
+	if protocol == nil || (h.line > 0 && !s.shouldDowngradeErrorToWarning(h)) {
 		return false
 	}
 	switch h.kafkaName {

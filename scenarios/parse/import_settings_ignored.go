@@ -30,7 +30,7 @@ func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *no
 	// their values are redacted.
 	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes" // librdkafka's consumer checks it against fetch.max.bytes.
 	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool { return l.BrokerVersionSetting() == s.Name })
-	if !isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
+	if (!isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name))) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
 	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.Position, s})
@@ -87,7 +87,7 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 // tiered storage. It is not an error, because most files that have such a setting do not use the feature.
 func (f settingFilter) classifyUnusableFeatureValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
 	isTieredOption := kafkaconfig.IsTieredSetting(name) && name != kafkaconfig.TieredTopicSetting
-	if !isTieredOption && !kafkaconfig.IsShareSetting(name) && !kafkaconfig.IsCompactionSetting(name) || f.scope == kafkaconfig.ConsumerScope && kafkaconfig.IsShareGroupSetting(name) {
+	if (!isTieredOption && !kafkaconfig.IsShareSetting(name) && !kafkaconfig.IsCompactionSetting(name)) || (f.scope == kafkaconfig.ConsumerScope && kafkaconfig.IsShareGroupSetting(name)) {
 		return c, false
 	}
 	return f.classifyInvalidValue(name, value)
@@ -153,7 +153,7 @@ func (s *resolver) warnAboutSettings() {
 	}
 	for _, n := range s.caveats {
 		switch count := repeats[n.text]; {
-		case count == 0 || n.isAboutTLS && s.setsAllSecurityProtocols():
+		case count == 0 || (n.isAboutTLS && s.setsAllSecurityProtocols()):
 		case count > maxRepeats:
 			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s (also in %d other places)", n.text, count-1)
 			delete(repeats, n.text)
@@ -173,7 +173,7 @@ func (s *resolver) warnAboutSettings() {
 		key := ignored.Reason
 		if ignored.Status == kafkaconfig.InvalidValue {
 			key += ignored.setting.Name
-		} else if ignored.Status != kafkaconfig.NotModelled || ignored.IsAboutTLS && s.setsAllSecurityProtocols() {
+		} else if ignored.Status != kafkaconfig.NotModelled || (ignored.IsAboutTLS && s.setsAllSecurityProtocols()) {
 			continue
 		}
 		if groups[key] == nil {

@@ -74,5 +74,5 @@ func (f *clientFramework) adaptToClient(filter settingFilter, all []property, na
 // isClientSetting reports whether the producer or the consumer of the filter's library has a setting.
 func (f settingFilter) isClientSetting(name string) bool {
 	return name != "" && (kafkaconfig.SettingScope(0).IsKnownSetting(name) ||
-		f.library == kafkaconfig.Librdkafka && slices.Contains(kafkaconfig.LibrdkafkaSettingNames(), name))
+		(f.library == kafkaconfig.Librdkafka && slices.Contains(kafkaconfig.LibrdkafkaSettingNames(), name)))
 }

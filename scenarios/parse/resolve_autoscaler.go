@@ -51,7 +51,7 @@ func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Conf
 	}
 	v := given.orDefault(defaultValue)
 	switch {
-	case k.OmitDefault && (!given.valid || v == defaultValue && a.DefaultsToAverageValue()):
+	case k.OmitDefault && (!given.valid || (v == defaultValue && a.DefaultsToAverageValue())):
 	case k.Name == "target":
 		a.Target = v.number
 		if given.valid && v.number <= 0 {
@@ -230,13 +230,13 @@ func (f *rawAutoscaler) overrideScalingRules(r *autoscale.ScalingRules, a *autos
 	}
 	hasPods := f.hasParam(prefix + "pods")
 	hasPercent := f.hasParam(prefix + "percent")
-	if hasPods && a.Parameters[prefix+"pods"] >= 1 || hasPercent && a.Parameters[prefix+"percent"] > 0 {
+	if (hasPods && a.Parameters[prefix+"pods"] >= 1) || (hasPercent && a.Parameters[prefix+"percent"] > 0) {
 		for i := range given.Policies {
 			given.Policies[i].Period = r.Policies[0].Period
 		}
 		r.Policies = given.Policies
 	} else {
-		r.Policies = slices.DeleteFunc(r.Policies, func(p autoscale.ScalingPolicy) bool { return hasPods && p.Share == 0 || hasPercent && p.Share > 0 })
+		r.Policies = slices.DeleteFunc(r.Policies, func(p autoscale.ScalingPolicy) bool { return (hasPods && p.Share == 0) || (hasPercent && p.Share > 0) })
 	}
 	if f.hasParam(prefix + "period") {
 		for i := range r.Policies {

@@ -70,7 +70,7 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 // resolveProducerConfig decodes the settings of a producer and reports whether they are valid.
 func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawProducer]) bool {
 	f := &v.val
-	if f.clientLibrary.isSet() && !f.clientLibrary.valid || s.hasTooManyProblems() { // Skip decoding if the client library is invalid or there are too many errors.
+	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || s.hasTooManyProblems() { // Skip decoding if the client library is invalid or there are too many errors.
 		return false
 	}
 	var problems []scenario.Problem
@@ -190,7 +190,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.Deduplicate = f.deduplicate.val && g.Windows == nil
 	s.resolveDeliveryGuarantee(&g, f)
 	s.resolveGroupProducer(&g, f)
-	if f.clientLibrary.isSet() && !f.clientLibrary.valid || f.protocol.isSet() && !f.protocol.valid || s.hasTooManyProblems() {
+	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || (f.protocol.isSet() && !f.protocol.valid) || s.hasTooManyProblems() {
 		return g
 	}
 	var problems []scenario.Problem

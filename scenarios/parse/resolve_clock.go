@@ -75,7 +75,7 @@ func (s *resolver) resolveClockValues() {
 		case err != nil:
 			s.errorf(n.Position, "%s: %s is a time of day, but only a traffic file with timestamps defines when the run starts; "+
 				"write the time since the start, such as %s if the run starts at midnight", v.label, quantity.Quote(n.Text), format.ExactDuration(at))
-		case at < 0 || s.file.duration.valid && at >= s.file.duration.val:
+		case at < 0 || (s.file.duration.valid && at >= s.file.duration.val):
 			s.errorf(n.Position, "%s: %s is outside the run, which starts at %s and lasts %s; use a time within the run",
 				v.label, quantity.Quote(n.Text), formatRunStart(start, v.clock.Date != 0), format.ExactDuration(s.file.duration.val))
 		default:

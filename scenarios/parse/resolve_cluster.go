@@ -322,7 +322,7 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		seen[id.val] = true
 		ids = append(ids, id.val)
 	}
-	if len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0 || len(ids) == 0 {
+	if (len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0) || len(ids) == 0 {
 		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", format.Count(len(ids), "replica"), format.Count(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids

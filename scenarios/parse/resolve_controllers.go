@@ -77,5 +77,5 @@ func isLikelyTypo(known, name string) bool {
 			mismatches++
 		}
 	}
-	return known == name || len(name) >= 4 && diag.EditDistance(known, name) == 1 && (mismatches != 1 || len(known) != len(name))
+	return known == name || (len(name) >= 4 && diag.EditDistance(known, name) == 1 && (mismatches != 1 || len(known) != len(name)))
 }

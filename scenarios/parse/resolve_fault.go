@@ -150,7 +150,7 @@ func describeKindsWithKey(key string) string {
 	var kinds []string
 	for _, w := range faultKindChoices() {
 		rule := w.val.Traits().YAMLSyntax
-		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || key == "between" && rule.AllowsBetweenKey {
+		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || (key == "between" && rule.AllowsBetweenKey) {
 			kinds = append(kinds, w.text)
 		}
 	}

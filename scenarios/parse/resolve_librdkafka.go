@@ -16,7 +16,7 @@ func resolveRecordsPerCall(g *scenario.Group, batch *yamlValue[int]) {
 		g.Config.MaxPollRecords = int64(batch.orDefault(g.Processing.Threads))
 		return
 	}
-	if !batch.valid || kafkaconfig.HasSetting(g.Settings, name) && g.Config.MaxPollRecords <= int64(batch.val) {
+	if !batch.valid || (kafkaconfig.HasSetting(g.Settings, name) && g.Config.MaxPollRecords <= int64(batch.val)) {
 		return
 	}
 	g.Config.MaxPollRecords = int64(batch.val)

@@ -30,7 +30,7 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	}
 	n := scenario.NodePool{Members: f.membersPerNode.val, Start: f.startupTime.val, Idle: f.idleTimeout.orDefault(defaultNodeIdleTimeout), EvictAfter: f.podEvictionDelay.val}
 	pool := slices.IndexFunc(s.nodePools, func(p nodePool) bool {
-		return p.name == f.poolName.val && (p.name != "" || p.clusterIndex == g.Cluster && p.sharedSettings == n)
+		return p.name == f.poolName.val && (p.name != "" || (p.clusterIndex == g.Cluster && p.sharedSettings == n))
 	})
 	switch {
 	case pool < 0:

@@ -19,7 +19,7 @@ func (s *resolver) resolveOutbox(p *scenario.Producer, f *rawProducer) {
 			format.ExactDuration(p.CommitEvery), format.ExactDuration(p.Config.TransactionTimeout))
 	}
 	switch at := f.checkpointInterval.node; {
-	case !f.checkpointInterval.valid || f.hasOutbox.isSet() && !f.hasOutbox.valid:
+	case !f.checkpointInterval.valid || (f.hasOutbox.isSet() && !f.hasOutbox.valid):
 	case !p.HasOutbox:
 		s.errorf(at.Position, "checkpoint_interval applies only to the relay of an outbox; add source: outbox, or remove it")
 	case p.Config.Transactional:

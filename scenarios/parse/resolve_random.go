@@ -103,7 +103,7 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 		case given == nil:
 		case f.failureDistribution.val == scenario.TraceFileFaults:
 			s.errorf(given.Position, "%s does not apply to process: trace; add a line to the file for each broker", key)
-		case !slices.Contains(rule.AllowedFailureUnits, "cluster") || key == "emptied" && f.kind.val != scenario.MachineLoss:
+		case !slices.Contains(rule.AllowedFailureUnits, "cluster") || (key == "emptied" && f.kind.val != scenario.MachineLoss):
 			s.errorf(given.Position, "%s does not apply to %s; it applies to %s", key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
 		case key == "within" && !f.correlatedFailures.isSet():
 			s.errorf(given.Position, "within requires together; add the number of brokers that fail in that time, such as together: 2")

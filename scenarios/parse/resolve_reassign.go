@@ -129,7 +129,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 		return present
 	}
 	name, replicas := s.mostReplicatedAffectedTopic(f)
-	if replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
+	if replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || (len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign)) {
 		s.errorf(pos, "%s has %s per partition, but %s leaves only %s for them; each replica needs its own broker",
 			name, format.Count(replicas, "replica"), faultKindWithArticle(f.Kind), format.Count(len(f.Move.Onto), "broker"))
 	}

@@ -143,7 +143,7 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	byMedian := l.median.isSet() || l.p99.isSet()
 	byMean := l.mean.isSet() || l.distribution.isSet()
 	switch {
-	case byMedian == byMean || byMedian && !(l.median.isSet() && l.p99.isSet()) || byMean && !l.mean.isSet():
+	case byMedian == byMean || (byMedian && !(l.median.isSet() && l.p99.isSet())) || (byMean && !l.mean.isSet()):
 		s.errorf(f.timeDistribution.node.Position, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
 		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", format.ExactDuration(l.p99.val), format.ExactDuration(l.median.val), format.ExactDuration(l.median.val))

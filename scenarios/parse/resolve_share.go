@@ -154,7 +154,7 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 		s.warn("share_autoscaler_capped", pos,
 			"the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true", g.Name, g.FormatPodCount(partitions))
 	}
-	if len(s.spec.Alerts) > 0 || a != nil && a.Kind == "keda" {
+	if len(s.spec.Alerts) > 0 || (a != nil && a.Kind == "keda") {
 		s.warnCaveat("share_lag_assumed", pos,
 			"autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, because a share group has no committed offsets", g.Name)
 	}

@@ -98,7 +98,7 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 // withTieredStorage returns the config of a Strimzi Kafka resource, which may be nil, with the setting
 // that the operator adds for spec.kafka.tieredStorage.
 func withTieredStorage(config, tieredStorage *node) *node {
-	if tieredStorage == nil || config != nil && config.Kind == listNode {
+	if tieredStorage == nil || (config != nil && config.Kind == listNode) {
 		return config
 	}
 	pos := tieredStorage.Position

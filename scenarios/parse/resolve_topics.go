@@ -85,7 +85,7 @@ func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
 	var matches []int
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
-		if isMatch, _ := path.Match(pattern, t.Name); !isMatch || cluster >= 0 && t.Cluster != cluster { // A malformed pattern matches nothing.
+		if isMatch, _ := path.Match(pattern, t.Name); !isMatch || (cluster >= 0 && t.Cluster != cluster) { // A malformed pattern matches nothing.
 			continue
 		}
 		if len(matches) > 0 && s.spec.Topics[matches[0]].Cluster != t.Cluster {

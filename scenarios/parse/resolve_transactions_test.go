@@ -36,7 +36,7 @@ func TestResolvesDeliveryGuarantee(t *testing.T) {
 		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // The guarantee is ignored, because the group forwards no records.
 	} {
 		g := &mustParse(t, scenarioWithGroupKeys(keys)).Groups[0]
-		if g.Delivery != want.delivery || g.Writer != nil && g.Writer.CommitEvery != want.commitInterval {
+		if g.Delivery != want.delivery || (g.Writer != nil && g.Writer.CommitEvery != want.commitInterval) {
 			t.Errorf("%s: delivery %d, %+v", keys, g.Delivery, g.Writer)
 		}
 	}

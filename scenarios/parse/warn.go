@@ -98,7 +98,7 @@ func (s *resolver) warnCaveat(kind diag.Kind, pos position, format string, args 
 func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[rawCluster]) {
 	racks := c.AllRacks()
 	voters := c.VoterCount()
-	if len(racks) < 2 || voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
+	if len(racks) < 2 || (voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss })) {
 		return
 	}
 	pos := f.node.Position

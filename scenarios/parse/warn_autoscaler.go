@@ -46,7 +46,7 @@ func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAut
 		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
 		"average_lag": "the mean lag per partition", "lag_time": "the age of the oldest record",
 	}[a.Metric]
-	multiplied := a.Kind == "target_tracking" && a.Metric != "lag" || a.Kind == "hpa" && (a.Words["metric_type"] == "value" || !a.DefaultsToAverageValue() && a.Words["metric_type"] == "")
+	multiplied := (a.Kind == "target_tracking" && a.Metric != "lag") || (a.Kind == "hpa" && (a.Words["metric_type"] == "value" || (!a.DefaultsToAverageValue() && a.Words["metric_type"] == "")))
 	if description == "" || !multiplied {
 		return
 	}
@@ -113,7 +113,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	if g.State != nil {
 		commitInterval = g.State.Checkpoint
 	}
-	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.CommitTiming() != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
+	if (a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking")) || threshold == 0 || g.CommitTiming() != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
 		return
 	}
 	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTimePerRecord().Seconds()

@@ -135,12 +135,12 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 // committed offsets (OffsetMetadataManager.cleanupExpiredOffsets). The simulation never deletes
 // them.
 func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
-	if f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash || f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
+	if (f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash) || f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
 		return
 	}
 	g := &s.spec.Groups[f.Target.Group]
 	retention := s.spec.Clusters[g.Cluster].Config.OffsetsRetention
-	if f.Duration <= retention || g.IsShareGroup() || g.Members > 1 && !targetsAllMembers(f.Target) {
+	if f.Duration <= retention || g.IsShareGroup() || (g.Members > 1 && !targetsAllMembers(f.Target)) {
 		return
 	}
 	s.warn("offsets_expire", pos,

@@ -33,7 +33,7 @@ func (s *resolver) warnAboutVacuousObjectives() {
 func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	f := &s.spec.Faults[fault]
 	warmup := s.spec.Warmup
-	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {
+	if f.Process != nil || f.At >= warmup || ((f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup)) {
 		return
 	}
 	s.warn("fault_in_warmup", s.file.faults.val[fault].node.Position,
@@ -91,10 +91,10 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 func metricCountsProducer(s *scenario.Spec, labels string, p *scenario.Producer) bool {
 	for pair := range strings.SplitSeq(labels, ",") {
 		key, value, _ := strings.Cut(pair, "=")
-		matches := key == "" || key == "producer" && value == p.Name
+		matches := key == "" || (key == "producer" && value == p.Name)
 		for _, t := range p.TopicIndexes() {
 			topic := &s.Topics[t]
-			matches = matches || key == "topic" && value == topic.Name || key == "cluster" && value == s.Clusters[topic.Cluster].Name
+			matches = matches || (key == "topic" && value == topic.Name) || (key == "cluster" && value == s.Clusters[topic.Cluster].Name)
 		}
 		if !matches {
 			return false

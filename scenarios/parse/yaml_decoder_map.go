@@ -94,7 +94,7 @@ func (s mapSchema) settingScope() kafkaconfig.SettingScope {
 // setting, as compression is.
 func (s mapSchema) shortenedSettingHint(key string) string {
 	nearest := closestName(s.translateKubernetesKey(key), s.keyNames())
-	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 || nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2 {
+	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 || (nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2) {
 		return ""
 	}
 	names := s.settingScope().CompleteSettingName(key)

@@ -45,7 +45,7 @@ func exportTree(n *node) *yamltree.Node {
 }
 
 func areAliases(a, b string) bool {
-	return slices.ContainsFunc(keyAliases(), func(k [3]string) bool { return k[1] == a && k[2] == b || k[1] == b && k[2] == a })
+	return slices.ContainsFunc(keyAliases(), func(k [3]string) bool { return (k[1] == a && k[2] == b) || (k[1] == b && k[2] == a) })
 }
 
 // expandOverriddenCopies replaces each list entry whose copies differ with one entry per copy. A repeated
@@ -62,7 +62,7 @@ func expandOverriddenCopies(root *node) {
 		var items []*node
 		for _, item := range list.Items {
 			count, err := strconv.Atoi(cmp.Or(item.Get("count"), &node{}).Text)
-			if err != nil || !expandsAll && len(annotationOf(item).overriddenCopies) == 0 {
+			if err != nil || (!expandsAll && len(annotationOf(item).overriddenCopies) == 0) {
 				items = append(items, item)
 				continue
 			}

@@ -32,11 +32,11 @@ func (f *mapField) decodeValue(r *parser, label string, n *node) {
 		if len(sameKind) == 0 && (s.Type == "array" || len(s.essentialKeys) > 0) { // Other decoders have their own examples.
 			first.Message = appendSentence(first.Message, "For example: "+s.describeForms(label, n))
 		}
-	case len(sameKind) == 0 || len(sameKind) == 1 && len(sameKind[0].Enum) > 0:
+	case len(sameKind) == 0 || (len(sameKind) == 1 && len(sameKind[0].Enum) > 0):
 		r.replaceProblems(before, n.Position, "%s: %s is not a valid value; write %s", label, describeNode(n), s.describeForms(label, n))
 	case n.Kind == listNode && !slices.ContainsFunc(n.Items, sameKind[0].Items.hasFormFor):
 		r.replaceProblems(before, n.Position, "%s: the list cannot contain %s; write %s", label, describeFirstItem(n), s.describeForms(label, n))
-	case n.Kind == scalarNode || n.Kind == mapNode && !sameKind[0].hasAnyKeyOf(n):
+	case n.Kind == scalarNode || (n.Kind == mapNode && !sameKind[0].hasAnyKeyOf(n)):
 		first.Message = appendSentence(first.Message, "Valid forms: "+s.describeForms(label, &node{Kind: emptyNode}))
 	}
 }
@@ -153,8 +153,8 @@ func (s *jsonSchema) convert(given *node) string {
 // description, and returns "" for a map without fixed keys that has no example.
 func (s *jsonSchema) exampleValue(description string) string {
 	for _, example := range examplesInDescription(description) {
-		if opener := map[yamltree.Kind]string{listNode: "[", mapNode: "{"}[s.nodeKind()]; opener != "" && strings.HasPrefix(example, opener) ||
-			!strings.ContainsAny(example, "[{") && s.acceptsScalar(example) {
+		if opener := map[yamltree.Kind]string{listNode: "[", mapNode: "{"}[s.nodeKind()]; (opener != "" && strings.HasPrefix(example, opener)) ||
+			(!strings.ContainsAny(example, "[{") && s.acceptsScalar(example)) {
 			return example
 		}
 	}

@@ -58,7 +58,7 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 		tested = append(tested, k.name)
 		for _, mistake := range []string{"[[1]]", "{nonsense: [1]}", "what is this"} {
 			messages := k.decodeErrors(mistake)
-			if len(messages) == 0 && mistake == "what is this" || k.name == "hardware" && mistake[0] == '{' {
+			if (len(messages) == 0 && mistake == "what is this") || (k.name == "hardware" && mistake[0] == '{') {
 				continue // Names, and the keys of hardware, are checked after decoding.
 			}
 			var kinds []*jsonSchema
@@ -68,7 +68,7 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 				}
 				example := loadYAML(&parser{}, []byte(match[1]), position{})
 				kinds = append(kinds, slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool {
-					return form.nodeKind() != example.Kind || example.Kind == scalarNode && !form.acceptsScalar(example.Text)
+					return form.nodeKind() != example.Kind || (example.Kind == scalarNode && !form.acceptsScalar(example.Text))
 				})...)
 			}
 			if slices.ContainsFunc(forms, func(form *jsonSchema) bool { return !slices.Contains(kinds, form) }) {

@@ -175,7 +175,7 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
 	last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]
-	if last == "config" && !n.Get(key).IsMap() || last == "client_options" || last == "hardware" || last == "features" {
+	if (last == "config" && !n.Get(key).IsMap()) || last == "client_options" || last == "hardware" || last == "features" {
 		key = path
 		rest = ""
 		deeper = false

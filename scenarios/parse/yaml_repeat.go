@@ -226,7 +226,7 @@ func matchCopyInOverridePath(path, name string) (number, length int) {
 		return 0, 0
 	}
 	tail, hasSuffix := strings.CutPrefix(rest[digits:], after)
-	if !hasSuffix || tail != "" && tail[0] != '.' {
+	if !hasSuffix || (tail != "" && tail[0] != '.') {
 		return 0, 0
 	}
 	return number, len(path) - len(tail)

@@ -128,13 +128,13 @@ func (c *Cluster) AllRacks() []string {
 // fault. A controller that is listed there explicitly is omitted, because it stays on the listed
 // side regardless of its rack. activeID is the ID of the active controller, or 0 if it is unknown.
 func (f *Fault) AffectedControllerIDs(c *Cluster, t *Target, activeID int) []int {
-	if t.Kind != TargetRack || f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss {
+	if t.Kind != TargetRack || (f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss) {
 		return nil
 	}
 	var ids []int
 	for i, rack := range c.ControllerRacks {
 		namesController := func(o Target) bool {
-			return o.Kind == TargetController && o.Node == FirstControllerID+i || o.Kind == TargetActiveController && activeID == FirstControllerID+i
+			return (o.Kind == TargetController && o.Node == FirstControllerID+i) || (o.Kind == TargetActiveController && activeID == FirstControllerID+i)
 		}
 		if rack == t.Rack && !slices.ContainsFunc(f.Between[0], namesController) && !slices.ContainsFunc(f.Between[1], namesController) {
 			ids = append(ids, FirstControllerID+i)

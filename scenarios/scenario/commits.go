@@ -30,7 +30,7 @@ func (g *Group) FlushesTasks() bool {
 // StoresOffsetsBeforeProcessing reports whether the group's periodic commits include records that the application has
 // received but not yet processed, as librdkafka's do by default. A stateful group commits at its checkpoints instead.
 func (g *Group) StoresOffsetsBeforeProcessing() bool {
-	return (g.SkipsRecordsByDefault() || g.Commit == CommitBeforeProcessing && g.State == nil) && g.CommitTiming() == CommitAfterProcessing
+	return (g.SkipsRecordsByDefault() || (g.Commit == CommitBeforeProcessing && g.State == nil)) && g.CommitTiming() == CommitAfterProcessing
 }
 
 // SkipsRecordsByDefault reports whether the automatic commits of the group's client library get ahead of its processing,

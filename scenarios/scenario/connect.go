@@ -28,7 +28,7 @@ func (g *Group) ConnectTaskRestartTime(f *Fault, lostAt, previousRestart time.Du
 	if f.Kind == ConsumerCrash {
 		noticedAt += cmp.Or(g.WorkerSession, ConnectSessionTimeout)
 	}
-	hitsAll := f.Target.Kind == TargetGroupMember && f.Target.Node == 0 || f.Target.Kind == TargetClients
+	hitsAll := (f.Target.Kind == TargetGroupMember && f.Target.Node == 0) || f.Target.Kind == TargetClients
 	switch delay := g.Config.TaskDelay; {
 	case g.WorkerSession > 0 && hitsAll && f.Kind != RollingRestart:
 		return max(noticedAt, lostAt+g.Startup+min(f.Duration, Forever-lostAt-g.Startup))

@@ -99,7 +99,7 @@ type Group struct {
 
 // IgnoresUpstreamDuplicates reports whether the group drops the extra copies that producers and other groups wrote.
 func (g *Group) IgnoresUpstreamDuplicates() bool {
-	return g.Deduplicate || g.Windows != nil && g.Windows.Deduplicate
+	return g.Deduplicate || (g.Windows != nil && g.Windows.Deduplicate)
 }
 
 // IgnoresRereads reports whether the group also drops the records that it reads again after a crash or a rebalance.

@@ -46,7 +46,7 @@ type ProcessingFailures struct {
 // RetriesCallsForever reports whether a consumer repeats a failed service call until it succeeds,
 // so that service errors never fail a processing attempt.
 func (f *ProcessingFailures) RetriesCallsForever() bool {
-	return f == nil || f.Then == BlockAndRetry && len(f.Pauses) == 0
+	return f == nil || (f.Then == BlockAndRetry && len(f.Pauses) == 0)
 }
 
 // Backoff is how a consumer waits between the tries of a blocking retry (on_failure: block).

@@ -39,7 +39,7 @@ func (s *Spec) FailoverOf(group int) (Failover, bool) {
 	g := &s.Groups[group]
 	named := s.Faults[fault].Switch.To
 	for c := range s.Clusters {
-		if c == g.Cluster || named != nil && c != *named {
+		if c == g.Cluster || (named != nil && c != *named) {
 			continue
 		}
 		x := Failover{Fault: fault, Group: group, Cluster: c, Topics: s.standbyTopics(g.Topics, c, named != nil), Forward: g.Forward}

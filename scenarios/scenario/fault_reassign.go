@@ -91,7 +91,7 @@ func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, top
 	selected := make([][]B, len(assignment))
 	for p, t := range topics {
 		_, listed := slices.BinarySearch(f.Move.Topics, t)
-		if t >= len(s.Topics) && f.Kind == RemoveBroker || t < len(s.Topics) && s.Topics[t].Cluster == f.Target.Cluster && (listed || f.Move.Topics == nil) {
+		if (t >= len(s.Topics) && f.Kind == RemoveBroker) || (t < len(s.Topics) && s.Topics[t].Cluster == f.Target.Cluster && (listed || f.Move.Topics == nil)) {
 			selected[p] = assignment[p]
 		}
 	}

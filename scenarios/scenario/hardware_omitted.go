@@ -12,7 +12,7 @@ type OmittedHardware struct{ CPU, Network, Disk bool }
 // Has reports whether a resource is omitted. resource is "cpu", "network" or "disk", as in the label
 // of broker.utilization.
 func (o OmittedHardware) Has(resource string) bool {
-	return resource == "cpu" && o.CPU || resource == "network" && o.Network || resource == "disk" && o.Disk
+	return (resource == "cpu" && o.CPU) || (resource == "network" && o.Network) || (resource == "disk" && o.Disk)
 }
 
 // Without returns the resources that are still omitted after the settings of an inline profile.

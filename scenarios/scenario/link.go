@@ -59,7 +59,7 @@ func (s *Spec) PublishesRemotely(p *Producer) bool {
 
 // CrossesLink reports whether a group reads or forwards its records across a link.
 func (s *Spec) CrossesLink(g *Group) bool {
-	return s.RoundTripTime(g.Location, g.Cluster) > 0 || g.Forward != nil && s.RoundTripTime(g.Location, s.Topics[*g.Forward].Cluster) > 0
+	return s.RoundTripTime(g.Location, g.Cluster) > 0 || (g.Forward != nil && s.RoundTripTime(g.Location, s.Topics[*g.Forward].Cluster) > 0)
 }
 
 // IsMirror reports whether a group forwards its records to another cluster, as a mirror or a router does.

@@ -21,8 +21,8 @@ func (f *Fault) stopsServersPermanently() bool {
 
 // alwaysIncludes reports whether a target includes a broker of its cluster in every run.
 func (t *Target) alwaysIncludes(b *Broker) bool {
-	return t.Kind == TargetCluster || t.Kind == TargetEachBroker || t.Kind == TargetRack && t.Rack == b.Rack ||
-		t.Kind == TargetBroker && t.Node == b.ID
+	return t.Kind == TargetCluster || t.Kind == TargetEachBroker || (t.Kind == TargetRack && t.Rack == b.Rack) ||
+		(t.Kind == TargetBroker && t.Node == b.ID)
 }
 
 // ClusterLostAt returns when scheduled faults take down the last broker of a cluster for the rest of the run, or Forever.
@@ -75,7 +75,7 @@ func (s *Spec) StrandedGroups() (all []StrandedGroup) {
 // works, or if no group on it was meant to move and another path of its producer works, as with active-active regions.
 func (s *Spec) isReplaced(path *Path, all []Path) bool {
 	return s.stillWorks(path) ||
-		!path.hasFailover() && slices.ContainsFunc(all, func(p Path) bool { return p.Producer == path.Producer && s.stillWorks(&p) })
+		(!path.hasFailover() && slices.ContainsFunc(all, func(p Path) bool { return p.Producer == path.Producer && s.stillWorks(&p) }))
 }
 
 // stillWorks reports whether a path leads to a working final group when the load ends. Unless a group on it fails over,

@@ -94,7 +94,7 @@ func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
 func (s *Spec) markGuesses(o *settingsOwner, settings []EffectiveSetting) {
 	var candidates []string // A scenario may have thousands of guesses.
 	for _, g := range s.Guesses {
-		if strings.HasPrefix(g.Path, o.overridePath) || o.clusterPath != "" && strings.HasPrefix(g.Path, o.clusterPath) {
+		if strings.HasPrefix(g.Path, o.overridePath) || (o.clusterPath != "" && strings.HasPrefix(g.Path, o.clusterPath)) {
 			candidates = append(candidates, g.Path)
 		}
 	}

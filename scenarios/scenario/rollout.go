@@ -90,7 +90,7 @@ func (s *Spec) FaultBehindAlarm(q *RequestSource, alarm time.Duration) *Fault {
 		if isActive {
 			rank += newPathRelevance
 		}
-		if rank > bestRank || rank == bestRank && (f.At < best.At) == isActive {
+		if rank > bestRank || (rank == bestRank && (f.At < best.At) == isActive) {
 			best = f
 			bestRank = rank
 		}

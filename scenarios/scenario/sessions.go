@@ -72,7 +72,7 @@ func (s *Spec) ProducersReaching(group *Group) (producers []int) {
 	isRead := func(topic int) bool { return slices.Contains(topics, topic) }
 	for i := range s.Producers {
 		p := &s.Producers[i]
-		if slices.ContainsFunc(p.TopicIndexes(), isRead) || p.Standby != nil && isRead(p.Standby.Topic) {
+		if slices.ContainsFunc(p.TopicIndexes(), isRead) || (p.Standby != nil && isRead(p.Standby.Topic)) {
 			producers = append(producers, i)
 		}
 	}

@@ -206,7 +206,7 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StatusReason, b.StatusReason))
 	})
 	for _, rule := range rules {
-		if listed[rule.Name] || kafkaconfig.IsCompactionSetting(rule.Name) && !s.HasCompactedTopic() {
+		if listed[rule.Name] || (kafkaconfig.IsCompactionSetting(rule.Name) && !s.HasCompactedTopic()) {
 			continue
 		}
 		defaultRule, _ := kafkaconfig.FindRule(defaults, rule.Name)
@@ -218,7 +218,7 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 			e.DefaultSource = inherited.DefaultSource
 		case e.Value != o.settingValue(defaultRule):
 			e.DefaultSource = ""
-		case e.Value == "" || rule.Default == "" && o.scope.DefinesSetting(rule.Name): // Omit a setting that has no default and is not set.
+		case e.Value == "" || (rule.Default == "" && o.scope.DefinesSetting(rule.Name)): // Omit a setting that has no default and is not set.
 			continue
 		}
 		all = append(all, e)

@@ -18,7 +18,7 @@ func TimeInRun(at, runLength time.Duration) string {
 	if runLength < MinRunLengthInMinutes && at >= 100*time.Second {
 		return WholeNumber(at.Seconds()) + " s"
 	}
-	if runLength < time.Hour || at > 0 && at < 10*time.Minute {
+	if runLength < time.Hour || (at > 0 && at < 10*time.Minute) {
 		return DurationInTwoUnits(at)
 	}
 	if runLength > day || at.Round(time.Minute) > day {

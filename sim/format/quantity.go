@@ -55,7 +55,7 @@ func RoundedQuantity(value float64, unit string) string {
 // ApproximateQuantity formats a quantity with two significant digits, for a verdict or a key figure.
 // Large counts are given in millions or billions, and record counts of 1 or more are whole numbers.
 func ApproximateQuantity(value float64, unit string) string {
-	if unit != "records" && unit != "requests" || math.IsInf(value, 0) {
+	if (unit != "records" && unit != "requests") || math.IsInf(value, 0) {
 		return roundedInDisplayUnit(value, unit, 2)
 	}
 	value = RoundSignificant(value, 2)
@@ -82,7 +82,7 @@ func roundedInDisplayUnit(value float64, unit string, digits int) string {
 	number, symbol, hasSymbol := strings.Cut(exact, " ")
 	shown, err := strconv.ParseFloat(strings.ReplaceAll(number, ",", ""), 64)
 	switch {
-	case err != nil || unit == "ratio" && value > 0.99:
+	case err != nil || (unit == "ratio" && value > 0.99):
 		return exact
 	case hasSymbol:
 		return Significant(shown, digits) + " " + symbol

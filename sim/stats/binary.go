@@ -61,7 +61,7 @@ func (s *Sketch) isConsistentWithPackedBuckets(packed []byte) bool {
 	count := uint64(0)
 	for isFirst := true; len(packed) > 0; isFirst = false {
 		skipped, n := binary.Uvarint(packed)
-		if n <= 0 || skipped > last || isFirst && skipped != first {
+		if n <= 0 || skipped > last || (isFirst && skipped != first) {
 			return false
 		}
 		weight, m := binary.Uvarint(packed[n:])

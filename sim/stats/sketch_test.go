@@ -49,7 +49,7 @@ func TestBucketsCoverAllValues(t *testing.T) {
 	column := 0
 	for want := int64(0); ; {
 		low, high := bucketBounds(row, column)
-		if low != want || high < low || row > 0 && float64(high-low) > float64(low)/bucketsPerPowerOfTwo {
+		if low != want || high < low || (row > 0 && float64(high-low) > float64(low)/bucketsPerPowerOfTwo) {
 			t.Fatalf("bucket %d/%d is %d to %d, want it to begin at %d and be narrow", row, column, low, high, want)
 		}
 		if low < 512 && high != low {

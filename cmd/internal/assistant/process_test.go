@@ -20,7 +20,7 @@ func TestLongOutputEndsAfterACompleteLine(t *testing.T) {
 		for _, b := range []byte(input) {
 			_, _ = text.Write([]byte{b})
 		}
-		if got := text.String(); !strings.HasPrefix(got, want) || len(input) <= 9 && got != want {
+		if got := text.String(); !strings.HasPrefix(got, want) || (len(input) <= 9 && got != want) {
 			t.Errorf("%q became %q, want it to start with %q", input, got, want)
 		}
 	}

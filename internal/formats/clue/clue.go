@@ -23,7 +23,7 @@ func ConcernsKafka(text string) bool {
 	return ContainsAny(lower, "kafka", "insync", "connector.class") || hasAny(lower, []phrase{
 		{"bootstrap", `bootstrap[._-]?servers`},
 		{"msk", `(?:^|[^a-z0-9+/]|aws|/)msk[^a-z0-9+]`},
-	}) || strings.Contains(lower, "acks") && slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks })
+	}) || (strings.Contains(lower, "acks") && slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks }))
 }
 
 // DefinesResource reports whether a text seems to define a Kafka cluster or a topic.
@@ -34,7 +34,7 @@ func DefinesResource(text string) bool {
 	lower := strings.ToLower(text)
 	// A dashboard has "kafka" on thousands of lines, but none of these words, one of which the pattern needs.
 	mayMatch := ContainsAny(lower, "kind", "kafka.nais", `kafka_topic"`, "image", "kafka-topics")
-	return mayMatch && hasAny(lower, []phrase{{"kafka", resource}}) || hasAny(lower, []phrase{
+	return (mayMatch && hasAny(lower, []phrase{{"kafka", resource}})) || hasAny(lower, []phrase{
 		{"msk", notComment + `(?:"aws_msk_\w+"|aws::msk::)`},
 		{"roles", notComment + `process[._]roles` + assignment},
 		{"partitioncount", `partitioncount: ?\d`},
@@ -50,7 +50,7 @@ func MayHideFinding(ctx context.Context, file io.Reader) bool {
 	var concernsKafka, hasSetting bool
 	return search(ctx, file, func(text string) bool {
 		concernsKafka, hasSetting = concernsKafka || ConcernsKafka(text), hasSetting || len(Settings(text)) > 0
-		return concernsKafka && hasSetting || DefinesResource(text) || DefinesClient(text)
+		return (concernsKafka && hasSetting) || DefinesResource(text) || DefinesClient(text)
 	})
 }
 

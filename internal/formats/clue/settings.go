@@ -28,7 +28,7 @@ type Setting struct {
 
 // IsWeak reports whether the value plainly allows a critical loss: acks=0, acks=1 or a single replica.
 func (s Setting) IsWeak() bool {
-	return s.Name == Acks && IsWeakAcks(s.Value) || s.Name == ReplicationFactor && s.Value == "1"
+	return (s.Name == Acks && IsWeakAcks(s.Value)) || (s.Name == ReplicationFactor && s.Value == "1")
 }
 
 // MayBeCritical reports whether the value is weak, is unknown, or may leave no spare replica. Unclean elections and
@@ -90,7 +90,7 @@ func appendSettings(all []Setting, text string, length, line int) []Setting {
 		before := text[max(0, from-margin):from]
 		name := cmp.Or(SettingNamed(key), settingSuggestedBy(key))
 		// In acks=${ACKS:1}, the placeholder is the value of the setting before it.
-		if name == "" || strings.HasSuffix(before, "${") && len(all) > 0 && all[len(all)-1].ValueLine == line && all[len(all)-1].Name == name {
+		if name == "" || (strings.HasSuffix(before, "${") && len(all) > 0 && all[len(all)-1].ValueLine == line && all[len(all)-1].Name == name) {
 			continue
 		}
 		if value, lines, ok := valueOf(before, key, text[to:min(len(text), to+2*margin)]); ok {
@@ -103,7 +103,7 @@ func appendSettings(all []Setting, text string, length, line int) []Setting {
 // hasSettingWord is a quick test that spares most texts the patterns. It skips the callbacks that are common in code.
 func hasSettingWord(text string) bool {
 	for before, rest, found := strings.Cut(text, "cks"); found; before, rest, found = strings.Cut(rest, "cks") {
-		if strings.HasSuffix(before, "A") || strings.HasSuffix(before, "a") && !strings.HasSuffix(before, "llba") {
+		if strings.HasSuffix(before, "A") || (strings.HasSuffix(before, "a") && !strings.HasSuffix(before, "llba")) {
 			return true
 		}
 	}
@@ -111,7 +111,7 @@ func hasSettingWord(text string) bool {
 }
 
 func isKeyByte(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '_' || c == '.' || c == '-'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '_' || c == '.' || c == '-'
 }
 
 // SettingNamed returns the setting that a key ends with, or "".
@@ -206,7 +206,7 @@ func (c *commentState) strip(line string) string {
 			return ""
 		}
 	}
-	if c.closer != "" && c.isComment || slices.ContainsFunc([]string{"#", "//", "/*", "* ", ";", "!", "-- ", "<!--", "{#", "{{/*", quotes},
+	if (c.closer != "" && c.isComment) || slices.ContainsFunc([]string{"#", "//", "/*", "* ", ";", "!", "-- ", "<!--", "{#", "{{/*", quotes},
 		func(marker string) bool { return strings.HasPrefix(trimmed, marker) }) {
 		return ""
 	}

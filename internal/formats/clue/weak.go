@@ -42,7 +42,7 @@ func withoutUnrelated(name, text string, all []Setting) []Setting {
 			isManual[s.Line] = ContainsAny(around(s, commandLines, 0), "perf-test", "console-producer", "verifiable-producer", "kcat ", "kafkacat ")
 			near := around(s, linesBefore, linesAfter)
 			isNear[s.Line] = !ContainsAny(near, "keyspace", "kvstore", "simplestrategy") &&
-				(isForKafka && ContainsAny(strings.ToLower(name)+near, "kafka", "topic", "partition") || strings.Contains(near, "topic") && strings.Contains(near, "partition"))
+				((isForKafka && ContainsAny(strings.ToLower(name)+near, "kafka", "topic", "partition")) || (strings.Contains(near, "topic") && strings.Contains(near, "partition")))
 		}
 	}
 	internal := regex.Cached(`(?i)offset|transaction|storage|share.?coord|confluent|license|metric|checkpoint|heartbeat|sync|dead.?letter`)
@@ -50,7 +50,7 @@ func withoutUnrelated(name, text string, all []Setting) []Setting {
 		if s.Name == ReplicationFactor && SettingNamed(s.Key) == "" && !ContainsAny(around(s, linesAfter, linesAfter), "topic", "partition") {
 			return true // The replicas may be pods.
 		}
-		return s.Name == Acks && isManual[s.Line] || s.Name == ReplicationFactor && (!isNear[s.Line] || internal.MatchString(s.Key))
+		return (s.Name == Acks && isManual[s.Line]) || (s.Name == ReplicationFactor && (!isNear[s.Line] || internal.MatchString(s.Key)))
 	})
 }
 

@@ -63,7 +63,7 @@ func (f *flattener) visit(name, key string, n *yamltree.Node) {
 		f.visit(n.Get("name").TrimmedText(), n.Get("name").TrimmedText(), n.Get("value"))
 	default:
 		for _, e := range n.Entries {
-			if IsEnvVarName(e.Key) && strings.Contains(e.Key, "_") || key == "environment" || strings.Contains(e.Key, "__") {
+			if (IsEnvVarName(e.Key) && strings.Contains(e.Key, "_")) || key == "environment" || strings.Contains(e.Key, "__") {
 				f.visit(e.Key, e.Key, e.Value)
 			} else {
 				f.visit(strings.TrimPrefix(name+"."+e.Key, "."), e.Key, e.Value)
@@ -74,7 +74,7 @@ func (f *flattener) visit(name, key string, n *yamltree.Node) {
 
 // isVariableName reports whether name is that of an environment variable in the list with the given key.
 func isVariableName(name, listKey string) bool {
-	return IsEnvVarName(name) || name != "" && (listKey == "env" || listKey == "environment")
+	return IsEnvVarName(name) || (name != "" && (listKey == "env" || listKey == "environment"))
 }
 
 func (f *flattener) visitList(name, key string, n *yamltree.Node) {
@@ -138,7 +138,7 @@ func isEmbeddedFile(key string, n *yamltree.Node) bool {
 		return false
 	}
 	return regex.Cached(`(?i)\.(properties|ya?ml|json|conf|toml|cfg|config|env)(\.(template|tpl|tmpl))?$`).MatchString(key) ||
-		n.IsBlock && regex.Cached(`(?i)(config|configuration|properties|settings)$`).MatchString(key)
+		(n.IsBlock && regex.Cached(`(?i)(config|configuration|properties|settings)$`).MatchString(key))
 }
 
 // ReadEmbedded returns the properties of the file that a scalar holds. name determines the syntax.

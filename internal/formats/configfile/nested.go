@@ -10,9 +10,9 @@ import (
 // isNested reports whether a file is TOML or HOCON. Files in other syntaxes end with .conf too, but have no blocks.
 func isNested(name, text string) bool {
 	extension := strings.ToLower(path.Ext(name))
-	return extension == ".toml" || extension == ".hocon" || extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
+	return extension == ".toml" || extension == ".hocon" || (extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
 		regex.Cached(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`).MatchString(text) &&
-		!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text)
+		!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text))
 }
 
 // A nestedReader reads what TOML and HOCON have in common: tables, blocks, dotted keys, strings and lists of scalars.
@@ -66,7 +66,7 @@ func (r *nestedReader) read(token string) {
 		r.words = nil
 		r.keyLine = r.at.Line
 	case token == "\n" && r.lists > 0:
-	case token == "\n" || token == "," && r.lists == 0:
+	case token == "\n" || (token == "," && r.lists == 0):
 		r.finish()
 	default:
 		r.words = append(r.words, strings.Trim(token, `"'`))

@@ -128,7 +128,7 @@ func withIncludedProfiles(all []Property, active []string) []string {
 		count = len(active)
 		for _, p := range all {
 			group, isGroup := strings.CutPrefix(strings.ToLower(p.Name), "spring.profiles.group.")
-			isIncluded := isGroup && slices.Contains(active, group) || p.Name == "spring.profiles.include" || p.Name == "SPRING_PROFILES_INCLUDE"
+			isIncluded := (isGroup && slices.Contains(active, group)) || p.Name == "spring.profiles.include" || p.Name == "SPRING_PROFILES_INCLUDE"
 			if isIncluded && len(active) < maxProfiles && (p.Profile == "" || matchesProfiles(p.Profile, active)) {
 				active = slices.Compact(slices.Sorted(slices.Values(append(active, profileTokens(WithDefaults(p.Value))...))))
 			}

@@ -158,7 +158,7 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 	}
 	c.Versions = declared.pkg.libraryVersions(Range{})
 	for _, p := range packagesOf(declared.pkg.ecosystem) {
-		if p.library != c.Library || p.name != c.Package && !p.setsVersion && !p.onlySetsVersion {
+		if p.library != c.Library || (p.name != c.Package && !p.setsVersion && !p.onlySetsVersion) {
 			continue
 		}
 		allowed, at := f.findVersions(p.name, declared.pkg.ecosystem, folders)
@@ -176,7 +176,7 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 // applications may need other versions, so it counts only if the manifest allows its version.
 func (f *Finder) findVersions(name string, system ecosystem, folders []string) (allowed Range, at configfile.Location) {
 	for i, folder := range folders {
-		if at.File != "" || i > 0 && system != jvm { // Only Maven and Gradle modules inherit versions.
+		if at.File != "" || (i > 0 && system != jvm) { // Only Maven and Gradle modules inherit versions.
 			break
 		}
 		for _, v := range f.versionsIn(name, folder, manifest, folders) {
@@ -222,7 +222,7 @@ func (f *Finder) versionsIn(name, folder string, kind fileKind, folders []string
 // returns any other requirement unchanged.
 func (f *Finder) expand(requirement string, folders []string) string {
 	name := strings.Trim(requirement, "${}() ")
-	if name == "" || !isLetter(name[0]) || name[0] == 'v' && strings.IndexAny(name, "0123456789") == 1 {
+	if name == "" || !isLetter(name[0]) || (name[0] == 'v' && strings.IndexAny(name, "0123456789") == 1) {
 		return requirement
 	}
 	for _, folder := range folders {

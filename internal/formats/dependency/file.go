@@ -51,7 +51,7 @@ func formatsOf(name string) []format {
 	}
 	inFolder := path.Base(path.Dir(name)) + "/" + base
 	return slices.DeleteFunc(formats(), func(f format) bool {
-		return !strings.Contains(f.names, path.Ext(base)) || !f.matches(base) && !f.matches(inFolder)
+		return !strings.Contains(f.names, path.Ext(base)) || (!f.matches(base) && !f.matches(inFolder))
 	})
 }
 

@@ -38,7 +38,7 @@ func (a *Adapter) BrokerSettings(c *scenario.Cluster) (kept []scenario.Setting) 
 			if !strings.EqualFold(a.Defaults[s.Name], s.Value) || s.Value == "" {
 				a.rejectedOfBrokers = append(a.rejectedOfBrokers, s.Name)
 			}
-		case isUnknown(s) || s.Status != kafkaconfig.Modelled && !hasName(rules.Allowed, s.Name) && mayBePrivate(s):
+		case isUnknown(s) || (s.Status != kafkaconfig.Modelled && !hasName(rules.Allowed, s.Name) && mayBePrivate(s)):
 			a.withheld = append(a.withheld, s.Name)
 		default:
 			kept = append(kept, a.clamp(rules, s))
@@ -126,7 +126,7 @@ func (a *Adapter) accepts(scope kafkaconfig.SettingScope, rules *Rules, s scenar
 func (a *Adapter) clamp(rules *Rules, s scenario.Setting) scenario.Setting {
 	r, hasRange := rules.Ranges[s.Name]
 	written, err := strconv.ParseInt(strings.TrimSpace(s.Value), 10, 64)
-	if !hasRange || err != nil || written >= r.Min && (r.Max == 0 || written <= r.Max) {
+	if !hasRange || err != nil || (written >= r.Min && (r.Max == 0 || written <= r.Max)) {
 		return s
 	}
 	bound := "least"

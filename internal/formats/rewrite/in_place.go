@@ -156,5 +156,5 @@ func FormatSection(key string, n *yamltree.Node) string {
 // belong to the value above it. column is the column in which the keys start.
 func isSeparatorLine(line string, column int) bool {
 	trimmed := strings.TrimSpace(line)
-	return trimmed == "" || trimmed == "..." || trimmed[0] == '#' && strings.Index(line, "#") < column
+	return trimmed == "" || trimmed == "..." || (trimmed[0] == '#' && strings.Index(line, "#") < column)
 }

@@ -22,7 +22,7 @@ func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, 
 	switch {
 	case h.IsCumulativeCounter && len(values) == 1:
 		return nil, fmt.Errorf("%q is a counter, and a single value gives no rate; export several points in time, or query rate(%s[5m])", heading, heading)
-	case h.IsCumulativeCounter && isIncreasing || lowest < highest && isIncreasing && highest > maxPlausibleRate:
+	case (h.IsCumulativeCounter && isIncreasing) || (lowest < highest && isIncreasing && highest > maxPlausibleRate):
 		h.RatePeriod = time.Second
 		h.Note = fmt.Sprintf("%q is a counter, so its increase is used as the rate; a decrease counts as a restart", heading)
 		return counterRatesPerSecond(at, values), nil

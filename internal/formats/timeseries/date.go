@@ -112,7 +112,7 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 	hour := parseDigits(parts[1])
 	minute := parseDigits(parts[2])
 	second := parseDigits(parts[3])
-	if minute > 59 || second > 60 || date != nil && hour > 24 || parts[5] != "" && (hour < 1 || hour > 12) {
+	if minute > 59 || second > 60 || (date != nil && hour > 24) || (parts[5] != "" && (hour < 1 || hour > 12)) {
 		return ts, errors.New("is not a valid time of day; use a format such as 14:30")
 	}
 	switch strings.ToLower(parts[5]) {

@@ -148,7 +148,7 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			h.Err = errors.New("has the ambiguous unit /m; write /min for minutes")
 			return ""
 		}
-		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) && (w.normalized != "/" || i > 0 && isRecordNoun(words[i-1].normalized)) {
+		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) && (w.normalized != "/" || (i > 0 && isRecordNoun(words[i-1].normalized))) {
 			unrecognized = strings.TrimSpace(w.original + " " + unit)
 		}
 	}
@@ -258,7 +258,7 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 	factor := valueOfMagnitudeWord(w.normalized)
 	// A single letter is a prefix before a word for records, or at the start of a rate's unit, as in "(K c/s)".
-	isPrefix := isRecordNoun(neighbors.nextWord) || isRate && (neighbors.previousWord == "(" || neighbors.previousWord == "[")
+	isPrefix := isRecordNoun(neighbors.nextWord) || (isRate && (neighbors.previousWord == "(" || neighbors.previousWord == "["))
 	switch {
 	case factor > 0 && likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isPrefix || neighbors.nextWord == "hz"):
 		return factor
@@ -344,7 +344,7 @@ func keywordsForQuantity(quantity MeasuredQuantity) []string {
 
 // isRecordNoun reports whether a word denotes records.
 func isRecordNoun(normalized string) bool {
-	return valueOfMagnitudeWord(normalized) > 0 || normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized)
+	return valueOfMagnitudeWord(normalized) > 0 || (normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized))
 }
 
 // isTopicOrBrokerLikeNoun reports whether a word names something by which a metric can be broken

@@ -9,7 +9,7 @@ import (
 // joinDateAndTimeColumns merges a column of dates with a separate column of times of day or hours.
 func (s *csvSheet) joinDateAndTimeColumns() {
 	for other, heading := range s.headings {
-		if other == s.timeColumnIndex || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
+		if other == s.timeColumnIndex || (heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0) {
 			continue
 		}
 		dateColumn := s.timeColumnIndex

@@ -129,7 +129,7 @@ func exponentLength(text string) int {
 	}
 	digits := strings.TrimLeft(text[1:], "+-")
 	rest := strings.TrimLeft(digits, "0123456789")
-	if len(rest) == len(digits) || rest != "" && rest[0] != ' ' {
+	if len(rest) == len(digits) || (rest != "" && rest[0] != ' ') {
 		return 0
 	}
 	return len(text) - len(rest)
@@ -181,7 +181,7 @@ func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) 
 	}
 	for i, group := range groups {
 		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2 // Allow groups of two digits for Indian number formatting, as in 12,34,567.
-		if i == 0 && (len(group) > 3 || group[0] == '0') || i > 0 && len(group) != 3 && !isIndianGrouping {
+		if (i == 0 && (len(group) > 3 || group[0] == '0')) || (i > 0 && len(group) != 3 && !isIndianGrouping) {
 			return "", false
 		}
 	}
@@ -270,7 +270,7 @@ func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, e
 			return 0, false, errors.New("is not a recognized time; use seconds, hh:mm, or a date and time such as 2026-03-31 14:30")
 		}
 		term, err := parseUnambiguousNumber(digits, decimal)
-		if err != nil || suffix == "" && !hasUnit {
+		if err != nil || (suffix == "" && !hasUnit) {
 			return term, false, err
 		}
 		end := strings.IndexFunc(suffix, func(r rune) bool { return !unicode.IsLetter(r) })

@@ -110,7 +110,7 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 			hasRateCells = cellInfo.RatePeriod > 0
 		}
 	}
-	if info.RatePeriod > 0 || hasRateCells && !info.IsCumulativeCounter || info.Quantity > EgressTraffic {
+	if info.RatePeriod > 0 || (hasRateCells && !info.IsCumulativeCounter) || info.Quantity > EgressTraffic {
 		return info, values, nil
 	}
 	values, err := info.convertCounterToRates(heading, c.timestamps, values)

@@ -56,7 +56,7 @@ func (t *Table) resample(c *column, values []float64) []float64 {
 	}
 	var maxAge time.Duration
 	step := medianInterval(c.timestamps)
-	if t.isResampled || len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At) {
+	if t.isResampled || (len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At)) {
 		maxAge = step + step/2
 	}
 	out := make([]float64, len(t.times.At))

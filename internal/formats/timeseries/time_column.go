@@ -61,7 +61,7 @@ func (s *csvSheet) findTimeColumn() {
 // minimum and "US" a country.
 func (s *csvSheet) mayHoldElapsedTime(column int) bool {
 	first := s.headings[0]
-	return column == 0 || !hasNumber(s.firstValue(0)) || (first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min")
+	return column == 0 || !hasNumber(s.firstValue(0)) || ((first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min"))
 }
 
 // isUnixTimestamp reports whether a cell looks like a Unix time in seconds or milliseconds.
@@ -245,7 +245,7 @@ func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClo
 	} else if areDayFractions(values) {
 		seconds = day.Seconds()
 	}
-	if seconds == day.Seconds() && areDayFractions(values) || isTimeOfDayHeading(heading, seconds, slices.Max(values)) {
+	if (seconds == day.Seconds() && areDayFractions(values)) || isTimeOfDayHeading(heading, seconds, slices.Max(values)) {
 		toWallClock = func(value float64) ClockTime {
 			return ClockTime{TimeOfDay: time.Duration(math.Round(value*seconds*1e3)) * time.Millisecond % day}
 		}

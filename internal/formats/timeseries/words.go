@@ -178,7 +178,7 @@ func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 	switch unit := strings.ToLower(rest); {
 	case rest == "B" || unit == "byte" || unit == "bytes" || unit == "octet" || unit == "octets" || unit == "bajty" || unit == "bajtow":
 		return factor, false, true
-	case unit == "bit" || unit == "bits" || rest == "b" && perSecond:
+	case unit == "bit" || unit == "bits" || (rest == "b" && perSecond):
 		return factor / 8, false, true
 	case rest == "b":
 		return factor, true, true

@@ -42,7 +42,7 @@ func (n *Node) joinSplitItem(item *Node) bool {
 		return false
 	}
 	isBareNumber := strings.Trim(previous.Text, "0123456789,") == ""
-	if !strings.Contains(previous.Text, " ") && (!isBareNumber || item.Text != "000" && !strings.ContainsAny(item.Text, " /")) {
+	if !strings.Contains(previous.Text, " ") && (!isBareNumber || (item.Text != "000" && !strings.ContainsAny(item.Text, " /"))) {
 		return false
 	}
 	previous.Text += "," + item.Text

@@ -100,7 +100,7 @@ func (p *problemList) checkLineCharacters(line string, at Position) {
 			p.add(at, "the file is not valid UTF-8; save it as UTF-8")
 			return
 		}
-		if c < ' ' && c != '\t' || c == 0x7f {
+		if (c < ' ' && c != '\t') || c == 0x7f {
 			at.Column = column
 			p.add(at, "unexpected control character U+%04X; remove it", c)
 			return
@@ -265,7 +265,7 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 		c.checkKey(tk)
 		c.checkForEmptyValue(tk)
 	}
-	c.sawContent = c.sawContent || tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine
+	c.sawContent = c.sawContent || (tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine)
 	if len(c.openBrackets)+len(c.openBlocks) > maxNestingDepth && !c.aborted {
 		c.reject(tk, "the file has more than %d levels of nesting; a scenario needs fewer than ten", maxNestingDepth)
 		c.aborted = true

@@ -149,7 +149,7 @@ func (r *reader) environments(n *yamltree.Node) (all []Environment) {
 	}
 	for _, e := range n.Entries {
 		value := configfile.ValueAt(e.Value, "production")
-		if value.Value != "true" && value.Value != "false" || len(e.Value.Entries) > 1 {
+		if (value.Value != "true" && value.Value != "false") || len(e.Value.Entries) > 1 {
 			r.errorf(e.Position, "environment %q needs only the key production, with true or false, %s", e.Key, example)
 		}
 		all = append(all, Environment{e.Key, value.Value == "true", value.Location})

@@ -289,7 +289,7 @@ func (b *builder) writeProducers() {
 		b.out.Linef("  - name: %s", writer.Value(p.name))
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
-		if traffic.shares != nil && (p.application == nil || len(p.topics) == 1 && p.topicDoubt == "") {
+		if traffic.shares != nil && (p.application == nil || (len(p.topics) == 1 && p.topicDoubt == "")) {
 			b.cite("    rate: "+traffic.formatRate(rate), traffic.file)
 		} else {
 			b.guess("    rate", traffic.formatRate(rate), traffic.source)

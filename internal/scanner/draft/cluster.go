@@ -216,7 +216,7 @@ func (b *builder) brokerDefault(name string) inventory.Property {
 // toName replaces the characters that a topic, rack or producer name cannot have.
 func toName(text string) string {
 	words := strings.FieldsFunc(text, func(c rune) bool {
-		return c > unicode.MaxASCII || !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_.-", c)
+		return c > unicode.MaxASCII || (!unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_.-", c))
 	})
 	name := strings.Trim(strings.Join(words, "-"), ".-")
 	return cmp.Or(name[:min(len(name), 200)], "unnamed")

@@ -94,8 +94,8 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 	for i, p := range b.found.Programs {
 		for k, s := range inFiles {
 			inFiles[k].clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
-				return isReadBy(inCode[i].clients, &c) || p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application) ||
-					(p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) && isReplaced(&c, s.application, p, scope, inCode[i].clients)
+				return isReadBy(inCode[i].clients, &c) || (p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application)) ||
+					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) && isReplaced(&c, s.application, p, scope, inCode[i].clients))
 			})
 			if p.IsConfiguredBy(s.application) {
 				markEarlyChannels(inFiles[k].clients, p)
@@ -186,7 +186,7 @@ func settingsOfProgram(p *inventory.Program, all []source) (found *parse.Applica
 	for _, s := range all {
 		for k := range s.clients {
 			c := &s.clients[k]
-			if p.IsConfiguredBy(s.application) && (isGeneral(c) || c.Channel == "" && isForFramework) && (found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
+			if p.IsConfiguredBy(s.application) && (isGeneral(c) || (c.Channel == "" && isForFramework)) && (found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
 				found = c
 			}
 		}
@@ -208,7 +208,7 @@ func isReplaced(
 	c *parse.ApplicationClient, a *inventory.Application, p *inventory.Program, scope kafkaconfig.SettingScope, inCode []parse.ApplicationClient,
 ) bool {
 	acks := ownAcks(c)
-	if !isGeneral(c) || acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0) {
+	if !isGeneral(c) || (acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0)) {
 		return false // The container may run another program, or the code may read the value in a way that was not found.
 	}
 	hasOnlyDefaults := scope == kafkaconfig.ProducerScope && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
@@ -285,7 +285,7 @@ func (b *builder) clientInContainers(code *inventory.CodeClient, p *inventory.Pr
 
 // mayRunClient reports whether an application is a container that certainly runs its program, or has settings for Kafka.
 func mayRunClient(a *inventory.Application) bool {
-	return a.IsContainer() && (a.Owners.IsCertain && a.Image != "" || slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+	return a.IsContainer() && ((a.Owners.IsCertain && a.Image != "") || slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
 		return clue.ContainsAny(strings.ToLower(p.Name), "kafka", "broker", "bootstrap", "topic", "acks")
 	}))
 }
@@ -307,7 +307,7 @@ func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) 
 // isSameClient reports whether a client has the group and the settings of an earlier one. Each line that sets a weak acks or
 // commits early stays a client of its own, because each needs an edit.
 func isSameClient(a, b *parse.ApplicationClient) bool {
-	haveSameCommits := a.EarlyCommit == b.EarlyCommit || b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group
+	haveSameCommits := a.EarlyCommit == b.EarlyCommit || (b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group)
 	return haveSameCommits && a.Library.Library == b.Library.Library && (a.Group.Value == b.Group.Value || a.Group.Value == "" || b.Group.Value == "") &&
 		slices.EqualFunc(a.Settings, b.Settings, func(x, y parse.ClientSetting) bool {
 			isWeak := x.Name == "acks" && clue.IsWeakAcks(x.Value)
@@ -335,7 +335,7 @@ func (b *builder) checkAllAcksWereRead(producers []source) {
 // isUsedInCode reports whether the source code that was read creates a client with a library.
 func (b *builder) isUsedInCode(library *dependency.Client) bool {
 	return slices.ContainsFunc(b.found.Programs, func(p *inventory.Program) bool {
-		return (strings.HasPrefix(p.Root+"/", path.Dir(library.File)+"/") || path.Dir(library.File) == ".") && len(p.Clients) > 0 ||
+		return ((strings.HasPrefix(p.Root+"/", path.Dir(library.File)+"/") || path.Dir(library.File) == ".") && len(p.Clients) > 0) ||
 			slices.ContainsFunc(p.Clients, func(c inventory.CodeClient) bool { return strings.HasPrefix(c.File, path.Dir(library.File)+"/") })
 	})
 }

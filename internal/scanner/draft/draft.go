@@ -152,7 +152,7 @@ func (b *builder) generate() error {
 
 func connectsToKafka(a inventory.Application) bool {
 	return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
-		return strings.Contains(strings.ToLower(p.Name), "bootstrap") && strings.HasSuffix(strings.ToLower(p.Name), "servers") || strings.HasSuffix(p.Name, "metadata.broker.list")
+		return (strings.Contains(strings.ToLower(p.Name), "bootstrap") && strings.HasSuffix(strings.ToLower(p.Name), "servers")) || strings.HasSuffix(p.Name, "metadata.broker.list")
 	})
 }
 

@@ -174,5 +174,5 @@ func (b *builder) isRelevant(scope kafkaconfig.SettingScope, p inventory.Propert
 		return true
 	}
 	return slices.Contains([]string{DefaultReplicationSetting, "num.partitions"}, p.Name) ||
-		scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) || scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled)
+		(scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) || scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled))
 }

@@ -168,9 +168,9 @@ func checkDisjoint(columns []rateColumn) error {
 	first := columns[max(0, slices.IndexFunc(columns, func(c rateColumn) bool { return c.topic != "" }))]
 	seen := map[string]bool{}
 	for _, c := range columns {
-		isPart := len(c.others) == 0 && (c.topic != "" || c.broker && first.topic == "")
+		isPart := len(c.others) == 0 && (c.topic != "" || (c.broker && first.topic == ""))
 		isOtherTopic := first.topic != "" && c.topic == "" && len(c.others) == 1 && !regex.Cached(aggregateWordPattern).MatchString(c.others[0])
-		if !isPart && !isOtherTopic || c.broker != first.broker && first.topic != "" || seen[c.heading] {
+		if (!isPart && !isOtherTopic) || (c.broker != first.broker && first.topic != "") || seen[c.heading] {
 			return fmt.Errorf("the column %q may overlap with the others; keep one column for each topic or for each broker, or only the total", c.heading)
 		}
 		seen[c.heading] = true

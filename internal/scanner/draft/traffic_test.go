@@ -56,7 +56,7 @@ func TestTrafficExportWithSeveralColumnsIsReadOrReported(t *testing.T) {
 			t.Errorf("%s: the rates are %v, want %g for orders and %g for audit", c.headings, rates, c.orders, c.audit)
 		}
 		notes := fmt.Sprint(slices.DeleteFunc(d.Notes, func(n inventory.Note) bool { return n.File != "traffic.csv" }))
-		if !strings.Contains(notes, c.note) || c.note == "" && notes != "[]" {
+		if !strings.Contains(notes, c.note) || (c.note == "" && notes != "[]") {
 			t.Errorf("%s: the notes are %s, want %q", c.headings, notes, c.note)
 		}
 	}

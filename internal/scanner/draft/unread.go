@@ -34,7 +34,7 @@ func (b *builder) noteUnreadReplication(replicas int, find func(name, text strin
 		effective, _ := configfile.SelectProfile(b.found.Applications[i].Properties, b.Profile)
 		for k, p := range effective {
 			if clue.SettingNamed(p.Name) != clue.ReplicationFactor || isRead[p.Location] || isOverridden(p, effective[k+1:]) ||
-				configfile.IsEnvVarName(p.Name) && isRead[configfile.Location{File: path.Dir(p.File)}] || isBesideTopic(p, effective, isWeakTopic) {
+				(configfile.IsEnvVarName(p.Name) && isRead[configfile.Location{File: path.Dir(p.File)}]) || isBesideTopic(p, effective, isWeakTopic) {
 				continue
 			}
 			value, _ := configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {

@@ -71,7 +71,7 @@ func folderName(file string) string {
 	for folder := path.Dir(file); folder != path.Dir(folder); folder = path.Dir(folder) {
 		name := path.Base(folder)
 		isListed := isEnvironmentsFolder(path.Base(path.Dir(folder)))
-		if !isCommonName(name) && (isListed || !isGeneric(name) && !isEnvironmentsFolder(name) && name != "files" && name != "roles") {
+		if !isCommonName(name) && (isListed || (!isGeneric(name) && !isEnvironmentsFolder(name) && name != "files" && name != "roles")) {
 			return name
 		}
 	}
@@ -128,7 +128,7 @@ func (g *group) assignClients(v *inventory.Inventory, all []*Environment) {
 
 // mayConfigure reports whether an application must stay with a program, because each is misread without the other.
 func mayConfigure(a *inventory.Application, p *inventory.Program) bool {
-	return p.IsConfiguredBy(a) || len(a.Libraries) > 0 && len(p.Libraries) > 0 && a.Libraries[0].File == p.Libraries[0].File
+	return p.IsConfiguredBy(a) || (len(a.Libraries) > 0 && len(p.Libraries) > 0 && a.Libraries[0].File == p.Libraries[0].File)
 }
 
 // keepClients removes the other applications and programs from an inventory, with the libraries that only they use.
@@ -184,6 +184,6 @@ func (e *Environment) hasHost(host string) bool {
 	return slices.ContainsFunc(names, func(name string) bool {
 		suffix, found := strings.CutPrefix(service, name)
 		return name != "" && (service == strings.ReplaceAll(name, "-", "") ||
-			found && regex.Cached(`^(-kafka)?(-bootstrap|-brokers|-headless|-\d+)?$`).MatchString(suffix))
+			(found && regex.Cached(`^(-kafka)?(-bootstrap|-brokers|-headless|-\d+)?$`).MatchString(suffix)))
 	})
 }

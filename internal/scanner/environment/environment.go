@@ -320,7 +320,7 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 // environment, so all of production gets its note.
 func (d *discovery) addNotes(g *group) {
 	for _, n := range d.notes {
-		if own := d.label(n.File, roleOf(n.File)); g.includes(&own) || g.kind == Production && own.kind == Production {
+		if own := d.label(n.File, roleOf(n.File)); g.includes(&own) || (g.kind == Production && own.kind == Production) {
 			g.notes = append(g.notes, n)
 			if own.doubt != "" {
 				g.labels[n.File] = &own
@@ -362,7 +362,7 @@ func (d *discovery) finish(all []*Environment) {
 			isProduction, isGiven = d.Production[e.group.name]
 		}
 		e.isDecided = isGiven
-		if isProduction || !isGiven && d.isNamedProfile(e.Path) {
+		if isProduction || (!isGiven && d.isNamedProfile(e.Path)) {
 			e.Kind = Production
 		} else if isGiven {
 			e.Kind = max(e.Kind, Staging)
@@ -393,16 +393,16 @@ func (d *discovery) selectEnvironments(all []*Environment) ([]*Environment, erro
 		if c != nil {
 			clusters = append(clusters, fmt.Sprintf("%s  (%s, %s)", e.cluster, c.Format, c.Location))
 		}
-		if d.Cluster == "" || c != nil && slices.Contains([]string{e.cluster, c.Name, c.File, c.Location.String()}, d.Cluster) {
+		if d.Cluster == "" || (c != nil && slices.Contains([]string{e.cluster, c.Name, c.File, c.Location.String()}, d.Cluster)) {
 			selected = append(selected, e)
 		}
 	}
 	switch {
-	case len(selected) == 0 && (d.Cluster == "" || d.Name != "" && len(clusters) == 0):
+	case len(selected) == 0 && (d.Cluster == "" || (d.Name != "" && len(clusters) == 0)):
 		return nil, &SelectionError{"environment", d.Name, names}
 	case len(selected) == 0:
 		return nil, &SelectionError{"cluster", d.Cluster, slices.Compact(clusters)}
-	case d.Name != "" || d.Cluster != "" && selected[0].Kind != Production:
+	case d.Name != "" || (d.Cluster != "" && selected[0].Kind != Production):
 		for _, e := range selected {
 			e.Kind = Production
 		}

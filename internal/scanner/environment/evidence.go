@@ -44,11 +44,11 @@ func (b *labeller) findStage(e *element, r role) (found mention) {
 	}
 	for i, word := range e.words {
 		s, ok := stage.Of(word)
-		if !ok || isSource && s.Name == stage.Test && strings.Contains("/"+e.path, "/src/main/") {
+		if !ok || (isSource && s.Name == stage.Test && strings.Contains("/"+e.path, "/src/main/")) {
 			continue
 		}
 		m := mention{s, word, b.weigh(e, i, r)}
-		if m.evidence > noEvidence && (found.word == "" || s.Overrules(found.Stage) || s.Kind == found.Kind && m.evidence > found.evidence) {
+		if m.evidence > noEvidence && (found.word == "" || s.Overrules(found.Stage) || (s.Kind == found.Kind && m.evidence > found.evidence)) {
 			found = m
 		}
 	}
@@ -92,12 +92,12 @@ func (b *labeller) weigh(e *element, index int, r role) evidence {
 	switch {
 	case e.words[index] == "tests" && isLast && b.mayNameService(e, index, r):
 		return doubtful
-	case s.Strength == stage.Strong && (isLast || s.Kind == Production || e.isListed || e.isFile && r == variantFile || b.deployedSlots[e.slot()]),
+	case s.Strength == stage.Strong && (isLast || s.Kind == Production || e.isListed || (e.isFile && r == variantFile) || b.deployedSlots[e.slot()]),
 		isLast && b.deployedSlots[e.nameSlot()]:
 		return decisive
 	case e.isListed:
 		return b.weighListed(e, s, isAlone, isLast)
-	case !isLast || s.Strength == stage.Contextual || r == sourceFile && (e.isFile || !s.IsTestOrExample()):
+	case !isLast || s.Strength == stage.Contextual || (r == sourceFile && (e.isFile || !s.IsTestOrExample())):
 		return noEvidence
 	case !isAlone && !b.hasSuffix(e, e.words[index], r):
 		return noEvidence
@@ -112,11 +112,11 @@ func (b *labeller) weigh(e *element, index int, r role) evidence {
 // mayNameService reports whether a name that ends with tests may be that of a service or a topic, as lab-tests may.
 // It is not if it has a kind of test before that word, or lies beside the project that it tests.
 func (b *labeller) mayNameService(e *element, index int, r role) bool {
-	if index == 0 || e.isFile && r == sourceFile {
+	if index == 0 || (e.isFile && r == sourceFile) {
 		return false
 	}
 	before := e.words[index-1]
-	isKindOfTest := !isSpecific(before) && before != "lab" || slices.Contains([]string{"api", "ui", "contract", "component", "regression", "stress"}, before)
+	isKindOfTest := (!isSpecific(before) && before != "lab") || slices.Contains([]string{"api", "ui", "contract", "component", "regression", "stress"}, before)
 	return !isKindOfTest && !b.hasSuffix(e, "tests", r) && !b.deployedSlots[e.nameSlot()]
 }
 
@@ -136,13 +136,13 @@ func (b *labeller) weighListed(e *element, s stage.Stage, isAlone, isLast bool) 
 // hasSuffix reports whether the last word of a name selects a variant of what the other words name.
 func (b *labeller) hasSuffix(e *element, word string, r role) bool {
 	return b.plainSlots[e.slot()] || strings.Contains(strings.ToLower(e.name), "."+word) || e.parent == "src" ||
-		e.isFile && (r == variantFile || b.suffixedFolders[path.Dir(e.path)])
+		(e.isFile && (r == variantFile || b.suffixedFolders[path.Dir(e.path)]))
 }
 
 // isConventionalPlace reports whether a weak word has its usual meaning where it is: at the top of the repository or
 // of a project, in src, or in a folder such as deploy. In markets/it and services/docs, it may not.
 func (b *labeller) isConventionalPlace(e *element, s stage.Stage) bool {
 	isCollection := slices.Contains([]string{"apps", "data", "topics"}, e.parent)
-	return e.parent == "src" || b.projects[path.Dir(e.path)] || e.isFile && !s.IsTestOrExample() ||
-		!isCollection && !slices.ContainsFunc(stage.Words(e.parent), isSpecific)
+	return e.parent == "src" || b.projects[path.Dir(e.path)] || (e.isFile && !s.IsTestOrExample()) ||
+		(!isCollection && !slices.ContainsFunc(stage.Words(e.parent), isSpecific))
 }

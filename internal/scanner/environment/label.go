@@ -58,7 +58,7 @@ func (l *label) includes(other *label) bool {
 
 // isNarrowerThan reports whether l has all words of the other label, and more.
 func (l *label) isNarrowerThan(other *label) bool {
-	return len(l.words) > len(other.words) && (other.isShared() || !l.isLooseDevelopment() && l.includes(other))
+	return len(l.words) > len(other.words) && (other.isShared() || (!l.isLooseDevelopment() && l.includes(other)))
 }
 
 // add appends words to the label and its name.
@@ -72,7 +72,7 @@ func (l *label) add(words ...string) {
 		default:
 			canonical = s.Name
 		}
-		if canonical == stage.Prod && l.kind != Production || slices.Contains(strings.Split(l.name, "-"), word) {
+		if (canonical == stage.Prod && l.kind != Production) || slices.Contains(strings.Split(l.name, "-"), word) {
 			continue
 		}
 		l.words = append(slices.Clip(l.words), canonical)
@@ -229,7 +229,7 @@ func (b *labeller) split(name string, r role) (elements []element) {
 			elements = append(elements, e)
 		}
 		isPackage = isPackage || slices.Contains([]string{"com", "org"}, part) ||
-			i >= 2 && parts[i-2] == "src" && slices.Contains([]string{"java", "kotlin", "scala", "groovy"}, part)
+			(i >= 2 && parts[i-2] == "src" && slices.Contains([]string{"java", "kotlin", "scala", "groovy"}, part))
 	}
 	return elements
 }
@@ -238,7 +238,7 @@ func (b *labeller) split(name string, r role) (elements []element) {
 func (b *labeller) label(name string, r role) (l label) {
 	isDecided := false // by a strong word
 	for _, e := range b.split(name, r) {
-		if l.isLooseDevelopment() || e.isFile && isDecided && r == settingsFile && !strings.Contains(e.name, ".") {
+		if l.isLooseDevelopment() || (e.isFile && isDecided && r == settingsFile && !strings.Contains(e.name, ".")) {
 			break
 		}
 		m := b.findStage(&e, r)
@@ -248,10 +248,10 @@ func (b *labeller) label(name string, r role) (l label) {
 		if m.word == "" && !b.isQualifier(&e, &l) {
 			continue
 		}
-		if l.isShared() || l.name == "live" && m.word != "" { // Terragrunt's folder live holds all stages.
+		if l.isShared() || (l.name == "live" && m.word != "") { // Terragrunt's folder live holds all stages.
 			l = label{path: e.path, slot: e.slot()}
 		}
-		l.isVariant = m.word == "" || e.isListed || m.Name != stage.Example && (e.isFile && r == variantFile || b.deployedSlots[e.slot()])
+		l.isVariant = m.word == "" || e.isListed || (m.Name != stage.Example && ((e.isFile && r == variantFile) || b.deployedSlots[e.slot()]))
 		e.isListed = e.isListed || b.isSite(&e, m)
 		l.apply(&e, m)
 		isDecided = isDecided || m.Strength == stage.Strong
@@ -266,7 +266,7 @@ func (m mention) yieldsTo(outer *label, e *element) bool {
 		return false
 	}
 	isInName := !e.isFile && !e.isListed && slices.ContainsFunc(e.words[slices.Index(e.words, m.word)+1:], isSpecific)
-	return isInName || outer.kind == Production && m.evidence < decisive
+	return isInName || (outer.kind == Production && m.evidence < decisive)
 }
 
 // isSite reports whether the words after a stage name a site, as in a folder prod-basel beside prod-aws.
@@ -304,7 +304,7 @@ func (e *element) labelWords(m mention) (words []string) {
 	for i, word := range e.words {
 		isNumbered := isNumber(word) && i > 0 && slices.Contains(words, e.words[i-1])
 		isName := e.isListed && !isStage(word) && !isCommonName(word) && (m.word == "" || !isGeneric(word))
-		if word == m.word || stage.IsRegion(word) || isNumbered || isName || isStage(word) && m.Kind == Production {
+		if word == m.word || stage.IsRegion(word) || isNumbered || isName || (isStage(word) && m.Kind == Production) {
 			words = append(words, word)
 		}
 	}

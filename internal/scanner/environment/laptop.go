@@ -88,7 +88,7 @@ func isLocalHost(host string) bool { return regex.Cached(`^` + localAddress + `$
 func (m *member) isCompose() bool {
 	extension := path.Ext(m.Path)
 	return m.Rendering == nil && (extension == ".yml" || extension == ".yaml") && (strings.Contains(path.Base(m.Path), "compose") ||
-		strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") && regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text))
+		(strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") && regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text)))
 }
 
 // canBeLaptop reports whether the content may decide the label. It may not if the user has named the
@@ -136,7 +136,7 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 	}
 	for _, m := range members { // A Compose file may take settings from these.
 		name := path.Base(m.Path)
-		if name == ".env" || m.isAboutKafka && isHelper(name) && strings.Contains(text.String(), name) {
+		if name == ".env" || (m.isAboutKafka && isHelper(name) && strings.Contains(text.String(), name)) {
 			files = append(files, m.File)
 		}
 	}
@@ -188,7 +188,7 @@ func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bo
 			isUsed = strings.Contains(texts[folder], name) && (name != ".env" || folder == path.Dir(m.Path))
 		}
 		isCompose := slices.Contains(composeFiles, m)
-		if !isUsedElsewhere[m.Path] && (isUsed || isCompose && texts[path.Dir(m.Path)] != "") {
+		if !isUsedElsewhere[m.Path] && (isUsed || (isCompose && texts[path.Dir(m.Path)] != "")) {
 			m.markAsLaptop()
 		}
 	}
@@ -218,7 +218,7 @@ func markSecondaryCompose(members []*member, clusters []*inventory.Cluster) {
 	for _, c := range clusters {
 		hasOther = hasOther || c.Format != inventory.Compose
 		for _, file := range c.Files {
-			isLaptop[file] = isLaptop[file] || c.Format == inventory.Compose && path.Ext(file) != ".properties"
+			isLaptop[file] = isLaptop[file] || (c.Format == inventory.Compose && path.Ext(file) != ".properties")
 		}
 	}
 	composeFiles := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !isLaptop[m.Path] || !m.canBeLaptop() })

@@ -340,7 +340,7 @@ func withoutUnusedTools(members []*member) []*member {
 		switch extension := path.Ext(m.Path); {
 		case extension == ".tf" || extension == ".tfvars":
 			return "Terraform"
-		case m.Rendering != nil || (extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:"):
+		case m.Rendering != nil || ((extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:")):
 			return "Kubernetes"
 		}
 		return ""

@@ -49,7 +49,7 @@ func (e *Environment) reconsider(m *member) bool {
 	if m.isRestarted() && (isPublic || m.hasDevelopmentSibling(e.group.members)) {
 		return true
 	}
-	if isPublic || isExternal && m.isRestarted() || e.Cluster().IsLasting {
+	if isPublic || (isExternal && m.isRestarted()) || e.Cluster().IsLasting {
 		e.doubt = m.Path + " has only one broker"
 	}
 	return false

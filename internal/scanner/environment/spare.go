@@ -51,7 +51,7 @@ func findDefinitions(all []*Environment) (found []definition) {
 			continue
 		}
 		for _, m := range e.group.members {
-			if m.entry() == c.File || m.Rendering != nil && slices.Contains(m.Rendering.Inputs, c.File) {
+			if m.entry() == c.File || (m.Rendering != nil && slices.Contains(m.Rendering.Inputs, c.File)) {
 				found = append(found, definition{m, c.File})
 			}
 		}
@@ -70,7 +70,7 @@ func (d *discovery) isInstalledChart(c definition) bool {
 		return slices.ContainsFunc(c.RemoteCharts, func(chart inventory.RemoteChart) bool { return clue.NamesKafka(chart.Name) })
 	}
 	isDependency := c.installsKafkaChart() || isInSubchart(c.clusterFile, c.Rendering.Inputs)
-	return c.base() != "." && !strings.HasPrefix(c.entry(), c.base()+"/") || isDependency && !d.isKafkaFolder(c.base())
+	return (c.base() != "." && !strings.HasPrefix(c.entry(), c.base()+"/")) || (isDependency && !d.isKafkaFolder(c.base()))
 }
 
 func (b *labeller) isKafkaFolder(folder string) bool {

@@ -18,7 +18,7 @@ func labelTools(members []*member) {
 		}
 	}
 	for _, m := range members {
-		isStock := m.isStockExample() || m.isQuickstart() || hasExamples[path.Dir(m.Path)] && m.isStockClient()
+		isStock := m.isStockExample() || m.isQuickstart() || (hasExamples[path.Dir(m.Path)] && m.isStockClient())
 		switch {
 		case !m.isShared() || m.IsNamed:
 		case m.Use == inventory.RunByHand, isStock && len(clue.WeakSettings(m.Path, m.Text)) == 0:

@@ -24,7 +24,7 @@ func findWorkspaces(members []*member) (found []*member) {
 			return other.Module == f.Module && stage.IsProduction(other.Workspace.Name)
 		})
 		l := labelWorkspace(f.Workspace, hasProduction)
-		if module.kind != Production || !module.isShared() && l.kind != Production { // Its folder selects the stage.
+		if module.kind != Production || (!module.isShared() && l.kind != Production) { // Its folder selects the stage.
 			continue
 		}
 		if isTaken[f.Module+l.key()] { // As with prod and production.

@@ -124,7 +124,7 @@ func (r *reader) addAnsibleCluster(c *Cluster) {
 	isMerged := false
 	for _, other := range r.Clusters {
 		hasOwnSettings := len(c.Settings) > 0 && len(other.Settings) > 0 && (!isTemplate(c.File) || slices.ContainsFunc(other.Files, isTemplate))
-		if !r.shareAnsibleProject(other, c) || hasOwnSettings || c.Brokers.Value != "" && other.Brokers.Value != "" && !slices.Equal(c.hosts, other.hosts) {
+		if !r.shareAnsibleProject(other, c) || hasOwnSettings || (c.Brokers.Value != "" && other.Brokers.Value != "" && !slices.Equal(c.hosts, other.hosts)) {
 			continue
 		}
 		r.completeAnsibleCluster(other, c)

@@ -59,7 +59,7 @@ func IsAnsibleInventory(f File) bool { return findGroup(groupsOf(f), brokerGroup
 
 // groupsOf returns the groups of a file if it is an inventory that mentions Kafka.
 func groupsOf(f File) []hostGroup {
-	if len(f.Text) > configfile.MaxBytes || !strings.Contains(f.Text, "kafka") || !isInventoryPath(f.Path) && !strings.Contains(f.Text, "ansible_") {
+	if len(f.Text) > configfile.MaxBytes || !strings.Contains(f.Text, "kafka") || (!isInventoryPath(f.Path) && !strings.Contains(f.Text, "ansible_")) {
 		return nil
 	}
 	if groups, _ := readINIInventory(f); len(groups) > 0 || !strings.Contains(f.Text, "hosts:") {

@@ -30,7 +30,7 @@ func (r *reader) importAnsibleTemplate(f File) bool {
 func generatesSettings(template string) bool {
 	for line := range strings.Lines(template) {
 		name, _, _ := strings.Cut(line, "=")
-		if strings.Contains(name, "{{") && !strings.HasPrefix(name, "#") || strings.Contains(name, "{% include") {
+		if (strings.Contains(name, "{{") && !strings.HasPrefix(name, "#")) || strings.Contains(name, "{% include") {
 			return true
 		}
 	}

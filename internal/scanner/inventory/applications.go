@@ -151,7 +151,7 @@ func (a *Application) overridesChannelOf(source *Application) bool {
 
 // isCalled reports whether a container or workload with the given name runs the application.
 func (a *Application) isCalled(name string) bool {
-	return isSameWorkloadName(name, a.Name) || a.Alias != "" && isSameWorkloadName(name, a.Alias)
+	return isSameWorkloadName(name, a.Name) || (a.Alias != "" && isSameWorkloadName(name, a.Alias))
 }
 
 // isSameWorkloadName ignores case, separators and the suffix "deployment".
@@ -177,4 +177,4 @@ func isSameWorkloadName(a, b string) bool {
 	return simplify(a) == simplify(b)
 }
 
-func isASCIILetter(c byte) bool { return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' }
+func isASCIILetter(c byte) bool { return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') }

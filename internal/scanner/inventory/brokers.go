@@ -51,7 +51,7 @@ func (n node) quorumList() Property {
 func (n node) quorumSize() Property {
 	list := n.quorumList()
 	count := len(splitList(list.Value))
-	if count == 0 || strings.ContainsAny(list.Value, "${") || count == 1 && list.Name == "controller.quorum.bootstrap.servers" {
+	if count == 0 || strings.ContainsAny(list.Value, "${") || (count == 1 && list.Name == "controller.quorum.bootstrap.servers") {
 		return Property{}
 	}
 	return countAt(count, list.Location)
@@ -99,7 +99,7 @@ func isTypicalOfBrokers(name string) bool {
 		minISRSetting, "auto.create.topics.enable":
 		return true
 	}
-	return strings.HasSuffix(name, "replication.factor") || strings.HasPrefix(name, "num.") && strings.HasSuffix(name, ".threads") ||
+	return strings.HasSuffix(name, "replication.factor") || (strings.HasPrefix(name, "num.") && strings.HasSuffix(name, ".threads")) ||
 		slices.ContainsFunc([]string{"log.retention.", "unclean.", "replica.", "controller.quorum."}, func(prefix string) bool {
 			return strings.HasPrefix(name, prefix)
 		})

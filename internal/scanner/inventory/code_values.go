@@ -60,7 +60,7 @@ func (r *Resolver) add(a *Application, properties []Property) {
 		r.properties = append(r.properties, p)
 		r.names = append(r.names, simplifyName(p.Name))
 	}
-	r.hasContainer = r.hasContainer || a.Line > 0 && a.Owners.IsCertain && a.Image != ""
+	r.hasContainer = r.hasContainer || (a.Line > 0 && a.Owners.IsCertain && a.Image != "")
 }
 
 // Without returns a resolver that ignores some of the program's containers.
@@ -188,7 +188,7 @@ func chooseProperty(found []Property, areOwn bool) Property {
 // withSuffix returns the properties that have a simplified name, or else that concern Kafka and end with it.
 func (r *Resolver) withSuffix(suffix string, isExact bool) (found []Property) {
 	for i, name := range r.names {
-		if name == suffix || !isExact && strings.HasSuffix(name, suffix) && regex.Cached(`kafka|produc|consum|topic|broker`).MatchString(name) {
+		if name == suffix || (!isExact && strings.HasSuffix(name, suffix) && regex.Cached(`kafka|produc|consum|topic|broker`).MatchString(name)) {
 			found = append(found, r.properties[i])
 		}
 	}

@@ -76,7 +76,7 @@ func (s *composeService) valueAt(keys ...string) Property { return configfile.Va
 // isLasting reports whether Compose restarts a broker and keeps its data on a volume.
 func (s *composeService) isLasting() bool {
 	policy := s.get("deploy", "restart_policy")
-	isRestarted := clue.ContainsAny(s.get("restart").TrimmedText(), "always", "unless-stopped") || policy != nil && !policy.Get("condition").HasText("none")
+	isRestarted := clue.ContainsAny(s.get("restart").TrimmedText(), "always", "unless-stopped") || (policy != nil && !policy.Get("condition").HasText("none"))
 	return isRestarted && slices.ContainsFunc(s.get("volumes").ItemsOrNil(), func(volume *yamltree.Node) bool {
 		mount := cmp.Or(volume.TrimmedText(), "source:"+volume.Get("target").TrimmedText())
 		return regex.Cached(`.:/(var/lib/kafka|bitnami/kafka|kafka)(/data|:|/?$)`).MatchString(mount)
@@ -100,7 +100,7 @@ func (r *reader) composeServices(f File, services *yamltree.Node, variables []Pr
 			layers = append(r.composeLayers(base, base.Get(e.Key)), layers...)
 		}
 		s := r.readComposeService(e.Key, layers, variables)
-		all, overridesBroker = append(all, s), overridesBroker || isOverride && s.isBroker()
+		all, overridesBroker = append(all, s), overridesBroker || (isOverride && s.isBroker())
 	}
 	if !overridesBroker {
 		return all
@@ -210,7 +210,7 @@ func (s *composeService) isBroker() bool {
 	if strings.EqualFold(id.Value, "ignored") || strings.Contains(s.script, "zookeeper-server-start") {
 		return false
 	}
-	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") || isBrokerImage(image) && s.script == ""
+	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") || (isBrokerImage(image) && s.script == "")
 }
 
 // addToQuorum adds a node to the cluster whose controllers or ZooKeeper servers it lists.

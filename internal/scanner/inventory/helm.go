@@ -199,7 +199,7 @@ func (r *reader) splitUmbrella(n *yamltree.Node, key string) *yamltree.Node {
 // Kafka brokers. The defaults of the chart apply only if the image, a mark or several weak marks identify it.
 func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 	image := cmp.Or(n.Get("image", "repository").TrimmedText(), n.Get("image").TrimmedText())
-	if !n.IsMap() || image != "" && !isBrokerImage(image) {
+	if !n.IsMap() || (image != "" && !isBrokerImage(image)) {
 		return nil
 	}
 	v := &chartValues{values: n, pin: configfile.LocationOf(n)}
@@ -216,9 +216,9 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 		v.knownChart = unknownChart(settingKeysOf(n))
 	case i >= 0:
 		v.knownChart = charts[i]
-		v.hasDefaults = v.hasDefaults || v.countWeakMarks(v.knownChart) > 1 || v.at("replicas") != nil && v.hasKey("replicas")
+		v.hasDefaults = v.hasDefaults || v.countWeakMarks(v.knownChart) > 1 || (v.at("replicas") != nil && v.hasKey("replicas"))
 		v.chooseVersion(dependency.Range{})
-	case has("image.repository") || isNamedKafka && hasPlainCount && (has("zookeeper") || has("persistence")):
+	case has("image.repository") || (isNamedKafka && hasPlainCount && (has("zookeeper") || has("persistence"))):
 		v.knownChart = unknownChart(settingKeysOf(n))
 	default:
 		return nil
@@ -229,7 +229,7 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 // findMarked returns the index of the chart that a key or the image identifies, or -1. Bitnami's is the first.
 func (v *chartValues) findMarked(charts []*knownChart) int {
 	has := func(path string) bool { return v.at(path) != nil }
-	if has("controller.replicaCount") && has("broker.replicaCount") || strings.Contains(v.at("image.repository").TrimmedText(), "bitnami") {
+	if (has("controller.replicaCount") && has("broker.replicaCount")) || strings.Contains(v.at("image.repository").TrimmedText(), "bitnami") {
 		return 0
 	}
 	return slices.IndexFunc(charts, func(c *knownChart) bool { return slices.ContainsFunc(c.marks, has) })
@@ -268,7 +268,7 @@ func (v *chartValues) chooseVersion(allowed dependency.Range) {
 	var best, bestByKeys []int // The second element of a rank is that of the image tag.
 	var chosen chartVersion
 	for _, v.version = range slices.Compact(candidates) {
-		if isBefore(v.version, allowed.Min) || v.isPinned && !isBefore(v.version, allowed.Below) {
+		if isBefore(v.version, allowed.Min) || (v.isPinned && !isBefore(v.version, allowed.Below)) {
 			continue
 		}
 		rank := v.rankVersion()
@@ -374,7 +374,7 @@ func isTrue(p Property) bool { return strings.EqualFold(p.Value, "true") }
 func (r *reader) importHelmRelease(n *yamltree.Node) {
 	rendering := r.renderings[n.File]
 	r.imported[n.File] = true
-	if rendering == nil && len(r.files) > 1 || rendering != nil && rendering.Tool == "Kustomize" {
+	if (rendering == nil && len(r.files) > 1) || (rendering != nil && rendering.Tool == "Kustomize") {
 		return
 	}
 	remote := &RemoteChart{

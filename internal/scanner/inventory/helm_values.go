@@ -287,7 +287,7 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 	defaults := []Property{{Name: defaultReplicasSetting, Value: "1"}} // Kafka's own default
 	for _, k := range slices.DeleteFunc(slices.Clone(v.keys), func(k chartKey) bool { return !v.isApplied(k) }) {
 		all, ok := v.settingsAt(k)
-		if n := v.at(k.path); !ok || k.role == roleExternalConfig && n.TrimmedText() != "" {
+		if n := v.at(k.path); !ok || (k.role == roleExternalConfig && n.TrimmedText() != "") {
 			v.hasDefaults = false
 			r.Notes = AppendNote(r.Notes, Note{
 				Location: configfile.LocationOf(n), AffectsDurability: true, IsUnread: true,
@@ -351,7 +351,7 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 
 // isUsedByTemplates reports whether a vendored chart uses a key. Its output then shows the effect of the settings.
 func (v *chartValues) isUsedByTemplates(k chartKey) bool {
-	return v.vendored != nil && (v.appliesKey(k.path) || !v.hasKey(k.path) && slices.Contains(v.vendored.UsedKeys, ".Values."+v.spell(k.path)))
+	return v.vendored != nil && (v.appliesKey(k.path) || (!v.hasKey(k.path) && slices.Contains(v.vendored.UsedKeys, ".Values."+v.spell(k.path))))
 }
 
 func (v *chartValues) appliesKey(path string) bool {
@@ -425,7 +425,7 @@ func (v *chartValues) placeFor(setting string) string {
 
 // importChartTopics imports the topics that the chart creates. Other values than the known ones may enable them.
 func (r *reader) importChartTopics(v *chartValues) {
-	if isFalse(v.written(roleHasTopics)) || v.isNamed && v.hasDefaults && isFalse(v.get(roleHasTopics)) {
+	if isFalse(v.written(roleHasTopics)) || (v.isNamed && v.hasDefaults && isFalse(v.get(roleHasTopics))) {
 		return
 	}
 	for _, k := range v.keysWith(roleTopics) {

@@ -80,9 +80,9 @@ func findImage(reference string) (image brokerImage, isKnown bool) {
 func isBrokerImage(image string) bool {
 	name := path.Base(repositoryOf(image))
 	before, after, hasKafka := strings.Cut(name, "kafka")
-	return name == "cp-server" || name == "confluent-local" || hasKafka &&
+	return name == "cp-server" || name == "confluent-local" || (hasKafka &&
 		slices.Contains([]string{"", "cp-", "cp-enterprise-", "apache-", "bitnami-", "docker-", "kubernetes-", "k8s", "k8s-"}, before) &&
-		slices.Contains([]string{"", "-native", "-docker", "-kraft", "-broker"}, after)
+		slices.Contains([]string{"", "-native", "-docker", "-kraft", "-broker"}, after))
 }
 
 // versionOfImage returns the Kafka version that an image tag implies. Confluent Platform 7.x
@@ -162,7 +162,7 @@ func (c *brokerContainer) knownImage() (image brokerImage, isKnown bool) {
 // hasSetting reports whether one of the settings is written anywhere, even if the image ignores it.
 func (c *brokerContainer) hasSetting(names ...string) bool {
 	return slices.ContainsFunc(slices.Concat(c.files, c.variables, c.overrides), func(p Property) bool {
-		return slices.Contains(names, p.Name) || strings.HasPrefix(p.Name, kafkaPrefix) && slices.Contains(names, settingOfVariable(p.Name))
+		return slices.Contains(names, p.Name) || (strings.HasPrefix(p.Name, kafkaPrefix) && slices.Contains(names, settingOfVariable(p.Name)))
 	})
 }
 

@@ -256,7 +256,7 @@ func (v *Inventory) ClusterNames() (names []string) {
 // TopicsOf returns the topics that belong to a cluster.
 func (v *Inventory) TopicsOf(c *Cluster) []Topic {
 	return slices.DeleteFunc(slices.Clone(v.Topics), func(t Topic) bool {
-		return strings.HasPrefix(t.Name, "__") || c != nil && !slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c)
+		return strings.HasPrefix(t.Name, "__") || (c != nil && !slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c))
 	})
 }
 

@@ -139,7 +139,7 @@ func extremeOf(items []*yamltree.Node, isLargest bool) (found *yamltree.Node) {
 		if !isKnown {
 			return nil
 		}
-		if found == nil || n != best && isLargest == (n > best) {
+		if found == nil || (n != best && isLargest == (n > best)) {
 			found = item
 			best = n
 		}

@@ -54,7 +54,7 @@ func variablesAfter(f File, keyword string) (all []Property) {
 	lines := strings.Split(f.Text, "\n")
 	isInStatement := make([]bool, len(lines))
 	for i, line := range lines {
-		isInStatement[i] = regex.Cached(keyword).MatchString(line) || i > 0 && isInStatement[i-1] && strings.HasSuffix(strings.TrimSpace(lines[i-1]), `\`)
+		isInStatement[i] = regex.Cached(keyword).MatchString(line) || (i > 0 && isInStatement[i-1] && strings.HasSuffix(strings.TrimSpace(lines[i-1]), `\`))
 	}
 	for _, s := range settings {
 		if isLaunchVariable(s) && s.Value != "" && isInStatement[s.Line-1] {

@@ -78,7 +78,7 @@ func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Pro
 	_, hasCount := Count(count)
 	// A single machine in a called module is not counted, because the number of calls may be unknown.
 	isSingle := count.Value == "" && (size.Value != "" ||
-		m.caller == nil && (b.Type != "module" || strings.Contains(m.attribute(own, "source").Value, "ec2-instance")))
+		(m.caller == nil && (b.Type != "module" || strings.Contains(m.attribute(own, "source").Value, "ec2-instance"))))
 	instances := 0
 	isKnown := hasCount || isSingle || b.Body.Attributes["for_each"] != nil
 	var zones []Property
@@ -153,7 +153,7 @@ func sharedZone(all []virtualMachines) Property {
 		zones = append(zones, all[i].zone)
 	}
 	zone := commonValue(zones)
-	if count, _ := Count(countMachines(all)); count <= 1 || zone.Value == unresolvedValue && len(all) > 1 {
+	if count, _ := Count(countMachines(all)); count <= 1 || (zone.Value == unresolvedValue && len(all) > 1) {
 		return Property{}
 	}
 	return zone
@@ -200,7 +200,7 @@ func (r *reader) machinesOf(c *Cluster, all []virtualMachines) []virtualMachines
 // runOn gives a cluster the number and the zone of some machines, and reports whether they fit it.
 func (c *Cluster) runOn(brokers, zooKeepers []virtualMachines) bool {
 	count := countMachines(brokers)
-	if count.Value == "" || c.Brokers.Value != "" && c.Brokers.Value != count.Value {
+	if count.Value == "" || (c.Brokers.Value != "" && c.Brokers.Value != count.Value) {
 		return false
 	}
 	c.Brokers, c.MachineZone = firstPresent(c.Brokers, count), sharedZone(brokers)
@@ -236,7 +236,7 @@ func (r *reader) countFixedIDs(c *Cluster) Property {
 	}
 	for _, f := range r.files {
 		for _, line := range regex.Cached(`(?m)^[^#\n]*(?:broker|node)\\?\.id\b.*`).FindAllString(f.Text, -1) {
-			if f.Path != id.File && !strings.HasSuffix(f.Path, "meta.properties") || strings.ContainsAny(line, "{$") {
+			if (f.Path != id.File && !strings.HasSuffix(f.Path, "meta.properties")) || strings.ContainsAny(line, "{$") {
 				return Property{}
 			}
 		}

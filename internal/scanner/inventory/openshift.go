@@ -57,7 +57,7 @@ func parametersOf(f File, n *yamltree.Node) map[string]Property {
 		value := parameter.Get("value")
 		if given, isGiven := configfile.Find(f.Parameters, name); isGiven {
 			values[name] = given
-		} else if value != nil && (value.Text != "" || parameter.Get("generate") == nil && !parameter.Get("required").HasText("true")) {
+		} else if value != nil && (value.Text != "" || (parameter.Get("generate") == nil && !parameter.Get("required").HasText("true"))) {
 			values[name] = Property{Name: name, Value: value.Text, Location: configfile.LocationOf(value)}
 		}
 	}
@@ -115,7 +115,7 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 		for _, t := range owners {
 			name := path.Join(strings.Split(f.Path, "/")[clue.Nearness(f.Path, t.Path):]...)
 			t.variants = append(t.variants, t.variant(f.Path, all))
-			t.isOverridden = t.isOverridden || stage.IsProduction(name) || isOnlyParameters && !stage.IsNonProduction(name)
+			t.isOverridden = t.isOverridden || stage.IsProduction(name) || (isOnlyParameters && !stage.IsNonProduction(name))
 		}
 		if isOnlyParameters {
 			consumed = append(consumed, f.Path)
@@ -157,7 +157,7 @@ func templatesOf(file string, parameters []Property, templates []*openShiftTempl
 	owners := slices.DeleteFunc(slices.Clone(templates), func(t *openShiftTemplate) bool {
 		isBeside := clue.Nearness(file, t.Path) == strings.Count(t.Path, "/")-1 && strings.HasPrefix(path.Ext(file), ".param") &&
 			!slices.ContainsFunc(parameters, func(p Property) bool { return !t.declares(p) })
-		return !slices.ContainsFunc(parameters, t.declares) || !isNextTo(file, t.Path) && !isBeside
+		return !slices.ContainsFunc(parameters, t.declares) || (!isNextTo(file, t.Path) && !isBeside)
 	})
 	named := slices.DeleteFunc(slices.Clone(owners), func(t *openShiftTemplate) bool { return !strings.HasPrefix(path.Base(file), t.stem()) })
 	if len(named) > 0 {

@@ -146,7 +146,7 @@ func (p platform) applyTo(t *Topic) (ignored []IneffectiveSetting) {
 		if _, isNumber := Count(written); isFixed && isSet && (isNumber || written.Value == "true") {
 			ignored = append(ignored, p.explainFixed(written, own))
 		}
-		if !isSet || isFixed && written.Value != own.Value {
+		if !isSet || (isFixed && written.Value != own.Value) {
 			t.set(own)
 		}
 	}

@@ -155,9 +155,9 @@ func (r *reader) programsLoading(file string) []*Program {
 	own := r.programAround(file)
 	root := r.projectOf(file)
 	return r.programsWith(func(p *Program) bool {
-		return p == own || root != "" && slices.ContainsFunc(p.Clients, func(c CodeClient) bool {
+		return p == own || (root != "" && slices.ContainsFunc(p.Clients, func(c CodeClient) bool {
 			return strings.HasPrefix(c.File, root+"/") && r.projectOf(c.File) == root
-		})
+		}))
 	})
 }
 

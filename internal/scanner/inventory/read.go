@@ -138,7 +138,7 @@ func IsCandidate(name string) bool {
 // isOnlySearched reports whether no importer reads a file, so that it is among the files only for its weak lines or
 // its environment variables.
 func (r *reader) isOnlySearched(f File) bool {
-	return f.Code == nil && (IsDockerfile(f.Path) || !f.IsNamed && len(r.files) > 1 && !IsCandidate(f.Path) && !isSettingsFile(f.Path))
+	return f.Code == nil && (IsDockerfile(f.Path) || (!f.IsNamed && len(r.files) > 1 && !IsCandidate(f.Path) && !isSettingsFile(f.Path)))
 }
 
 func isSettingsFile(name string) bool { return path.Ext(name) == ".toml" || path.Ext(name) == ".hocon" }
@@ -214,7 +214,7 @@ func (r *reader) readYAML(f File) error {
 		return err
 	}
 	isApplication := len(documents) > 0
-	if _, ok := configfile.ProfileOfFile(f.Path); !ok || isApplication && documents[0].Get("apiVersion") != nil {
+	if _, ok := configfile.ProfileOfFile(f.Path); !ok || (isApplication && documents[0].Get("apiVersion") != nil) {
 		for _, document := range documents {
 			isApplication = !r.importDocument(f, document) && isApplication
 		}

@@ -15,7 +15,7 @@ import (
 // importTopicCommands imports the topics that `kafka-topics --create` commands define. They may be
 // in a shell script, or in a Compose service or Kubernetes Job. The commands are read, never run.
 func (r *reader) importTopicCommands(f File) {
-	if !strings.Contains(f.Text, "--create") && !strings.Contains(f.Text, "--add-config") || r.isProse(f) {
+	if (!strings.Contains(f.Text, "--create") && !strings.Contains(f.Text, "--add-config")) || r.isProse(f) {
 		return
 	}
 	commands := findTopicCommands(f)
@@ -57,7 +57,7 @@ func findTopicCommands(f File) (commands []Property) {
 	lines := strings.Split(f.Text, "\n")
 	for i := 0; i < len(lines); i++ {
 		first := strings.TrimSpace(lines[i])
-		isCommand := clue.ContainsAny(first, "kafka-topics", "kafka-configs") || strings.Contains(first, "--create") && strings.Contains(first, "--replication-factor")
+		isCommand := clue.ContainsAny(first, "kafka-topics", "kafka-configs") || (strings.Contains(first, "--create") && strings.Contains(first, "--replication-factor"))
 		if !isCommand || strings.HasPrefix(first, "#") {
 			continue
 		}
@@ -65,7 +65,7 @@ func findTopicCommands(f File) (commands []Property) {
 		isWordList := !strings.Contains(first, " --")
 		for ; i+1 < len(lines); i++ {
 			next := strings.TrimSpace(lines[i+1])
-			isWord := strings.HasPrefix(next, "args:") || strings.HasPrefix(next, "- ") && !clue.ContainsAny(next, ": ", "kafka-topics", "kafka-configs")
+			isWord := strings.HasPrefix(next, "args:") || (strings.HasPrefix(next, "- ") && !clue.ContainsAny(next, ": ", "kafka-topics", "kafka-configs"))
 			if !strings.HasPrefix(next, "--") && !strings.HasSuffix(strings.TrimSpace(lines[i]), `\`) && (!isWordList || !isWord) {
 				break
 			}
@@ -143,8 +143,8 @@ func (r *reader) applyTopicAlterations() {
 func createdTopics(options []Property) (topics []Topic) {
 	var t Topic
 	for _, p := range options {
-		if p.Name == "topic" && t.Name != "" || p.Name == "partitions" && t.Partitions.Value != "" ||
-			p.Name == "replication-factor" && t.ReplicationFactor.Value != "" {
+		if (p.Name == "topic" && t.Name != "") || (p.Name == "partitions" && t.Partitions.Value != "") ||
+			(p.Name == "replication-factor" && t.ReplicationFactor.Value != "") {
 			topics = append(topics, t)
 			t = Topic{}
 		}

@@ -84,7 +84,7 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 		switch kind := resourceType(b); {
 		case m.calledModule(b, modules) != nil:
 			r.importModuleCall(m, b, modules, depth)
-		case kind == "aws_msk_cluster" || b.Type == "module" && len(b.Labels) == 1 && findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil:
+		case kind == "aws_msk_cluster" || (b.Type == "module" && len(b.Labels) == 1 && findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
 			configuration := configurationOf(b, configurations)
 			used = append(used, configuration)
 			if !m.isDisabled(b) {

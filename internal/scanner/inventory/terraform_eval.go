@@ -201,7 +201,7 @@ func (m *terraformModule) evaluateDefinitions() {
 // evaluate returns the value of an expression. The parts that cannot be evaluated are unknown.
 func (m *terraformModule) evaluate(e hclsyntax.Expression) cty.Value {
 	value, problems := m.meter.evaluate(e, m.context)
-	if value.Type() == cty.NilType || problems.HasErrors() && value.IsWhollyKnown() {
+	if value.Type() == cty.NilType || (problems.HasErrors() && value.IsWhollyKnown()) {
 		return cty.DynamicVal
 	}
 	return value

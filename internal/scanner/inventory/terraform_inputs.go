@@ -22,7 +22,7 @@ import (
 func hasOptionalAttributes(constraint hclsyntax.Expression) (found bool) {
 	_ = hclsyntax.VisitAll(constraint, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
 		call, isCall := node.(*hclsyntax.FunctionCallExpr)
-		found = found || isCall && call.Name == "optional"
+		found = found || (isCall && call.Name == "optional")
 		return nil
 	})
 	return found
@@ -32,7 +32,7 @@ func hasOptionalAttributes(constraint hclsyntax.Expression) (found bool) {
 // value. HCL's typeexpr is not used, because it evaluates the defaults without a limit and loses their lines.
 func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value cty.Value, owners []string) cty.Value {
 	call, isCall := constraint.(*hclsyntax.FunctionCallExpr)
-	if !isCall || len(call.Args) == 0 || !value.IsKnown() || value.IsNull() || !value.CanIterateElements() || value.LengthInt() == 0 && call.Name != "object" {
+	if !isCall || len(call.Args) == 0 || !value.IsKnown() || value.IsNull() || !value.CanIterateElements() || (value.LengthInt() == 0 && call.Name != "object") {
 		return value
 	}
 	if object, ok := call.Args[0].(*hclsyntax.ObjectConsExpr); ok && isMap(value) {

@@ -105,7 +105,7 @@ func (m *terraformMeter) chargeValue(v cty.Value) bool {
 	case v.CanIterateElements():
 		m.charge(v.LengthInt() * v.LengthInt() / pairsPerStep)
 		for key, item := range v.Elements() {
-			if key.Type() == cty.String && !m.chargeValue(key) || !m.chargeValue(item) {
+			if (key.Type() == cty.String && !m.chargeValue(key)) || !m.chargeValue(item) {
 				return false
 			}
 		}
@@ -155,7 +155,7 @@ func (e *meteredExpr) Value(context *hcl.EvalContext) (cty.Value, hcl.Diagnostic
 	if e.role == usedAsOperand && regex.Cached(`^[-+]?[\d.]+[eEpP][-+]?\d{5,}$`).MatchString(knownString(value)) {
 		e.meter.charge(math.MaxInt)
 	}
-	if value.Type() == cty.NilType || !e.meter.charge(len(problems)) || e.role != usedInPart && !e.meter.chargeValue(value) {
+	if value.Type() == cty.NilType || !e.meter.charge(len(problems)) || (e.role != usedInPart && !e.meter.chargeValue(value)) {
 		return cty.DynamicVal, problems[:min(1, len(problems))]
 	}
 	return value, problems
@@ -224,7 +224,7 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 		}
 		return c
 	case *hclsyntax.ObjectConsKeyExpr:
-		if e.ForceNonLiteral || hcl.ExprAsKeyword(e.Wrapped) == "" && referenceOf(e.Wrapped) == nil { // A bare name is not evaluated.
+		if e.ForceNonLiteral || (hcl.ExprAsKeyword(e.Wrapped) == "" && referenceOf(e.Wrapped) == nil) { // A bare name is not evaluated.
 			return m.copyNode(e.Wrapped)
 		}
 	case *hclsyntax.TemplateExpr:

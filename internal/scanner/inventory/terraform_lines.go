@@ -93,7 +93,7 @@ func literalText(e hclsyntax.Expression) string {
 		}
 	case *hclsyntax.LiteralValueExpr:
 		v := e.Val
-		if v.Type() != cty.Number || v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits {
+		if v.Type() != cty.Number || (v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits) {
 			return textOf(v)
 		}
 	}
@@ -235,7 +235,7 @@ func (m *terraformModule) constantParts(template *hclsyntax.TemplateExpr) (parts
 // and if the file is not among the input files.
 func (m *terraformModule) partsOfFile(e hclsyntax.Expression) (parts []hclsyntax.Expression) {
 	call, isCall := m.definitionOf(e).(*hclsyntax.FunctionCallExpr)
-	if !isCall || call.Name != "file" && call.Name != "templatefile" || len(call.Args) == 0 {
+	if !isCall || (call.Name != "file" && call.Name != "templatefile") || len(call.Args) == 0 {
 		return nil
 	}
 	name := textOf(m.evaluate(call.Args[0]))

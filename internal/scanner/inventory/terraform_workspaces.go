@@ -80,7 +80,7 @@ func (r *reader) importRootModule(m *terraformModule, modules []*terraformModule
 	if i < 0 {
 		i = slices.IndexFunc(names, func(name string) bool { return !stage.IsNonProduction(name) && name != OtherWorkspaces })
 	}
-	if i < 0 || m.hasOwnVariables || m.defaultOf(selector) != "" && !stage.IsNonProduction(m.defaultOf(selector)) {
+	if i < 0 || m.hasOwnVariables || (m.defaultOf(selector) != "" && !stage.IsNonProduction(m.defaultOf(selector))) {
 		r.importTerraformModule(m, modules, 0)
 		return
 	}
@@ -111,7 +111,7 @@ func (m *terraformModule) findWorkspaces(modules []*terraformModule) (selector s
 			continue
 		}
 		current := m.defaultOf(reference)
-		if current != "" && strings.Contains(m.directory, current) || !m.isMentioned(reference, modules) {
+		if (current != "" && strings.Contains(m.directory, current)) || !m.isMentioned(reference, modules) {
 			continue
 		}
 		var uses selectorUses
@@ -196,7 +196,7 @@ func (u *selectorUses) addNode(m *terraformModule, node hclsyntax.Node, isValida
 		add(e.Key, e.Collection, true)
 	case *hclsyntax.FunctionCallExpr:
 		if len(e.Args) > 1 && (e.Name == "lookup" || e.Name == "contains") {
-			add(e.Args[1], e.Args[0], isValidation || e.Name == "lookup" && len(e.Args) == 2)
+			add(e.Args[1], e.Args[0], isValidation || (e.Name == "lookup" && len(e.Args) == 2))
 		}
 	}
 }

@@ -103,7 +103,7 @@ func (r *reader) importGroupDescriptions(f File) {
 	isShare := false
 	for i, line := range strings.Split(f.Text, "\n") {
 		parts := row.FindStringSubmatch(line)
-		isShare = strings.Contains(line, " START-OFFSET") || isShare && !strings.HasPrefix(line, "GROUP ")
+		isShare = strings.Contains(line, " START-OFFSET") || (isShare && !strings.HasPrefix(line, "GROUP "))
 		if isShare {
 			parts = shareRow.FindStringSubmatch(line)
 		}

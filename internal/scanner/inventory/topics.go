@@ -123,7 +123,7 @@ func (r *reader) importTopics(n *yamltree.Node) {
 		}
 		// Many files list topics, and a Knative sink may use one. Only a size shows that a topic is created.
 		isList := f.marker != "" || n.Get("kind").HasText("KafkaSink")
-		if t.Name == "" || isList && (t.Partitions.Value == "" || t.ReplicationFactor.Value == "") {
+		if t.Name == "" || (isList && (t.Partitions.Value == "" || t.ReplicationFactor.Value == "")) {
 			continue
 		}
 		t.Namespace = n.Get("metadata", "namespace").TrimmedText()
@@ -213,7 +213,7 @@ func (r *reader) importTopicTasks(list *yamltree.Node) {
 			switch module := e.Key[strings.LastIndex(e.Key, ".")+1:]; {
 			case module == "tasks" || module == "block" || module == "post_tasks" || module == "pre_tasks":
 				r.importTopicTasks(e.Value)
-			case module == "kafka_topic" || module == "kafka_lib" && e.Value.Get("resource").HasText("topic"):
+			case module == "kafka_topic" || (module == "kafka_lib" && e.Value.Get("resource").HasText("topic")):
 				r.importTopicTask(e.Value, task.Value)
 			case module == "kafka_topics":
 				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.Get("topics").TrimmedText()), e.File, nil), e.Value.Get("topics")))

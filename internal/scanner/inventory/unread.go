@@ -24,12 +24,12 @@ func (r *reader) noteUnreadable(f File, err error) {
 	if r.isProse(f) {
 		return
 	}
-	isTemplate := errors.Is(err, configfile.ErrTemplate) || path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text)
+	isTemplate := errors.Is(err, configfile.ErrTemplate) || (path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text))
 	if isTemplate {
 		err = errors.New("the file is a template with conditions or expressions that cannot be evaluated")
 	}
-	isRelated := clue.NamesKafka(path.Base(f.Path)) || clue.ConcernsKafka(f.Text) && clue.MayDecideDurability(f.Text) ||
-		!isTemplate && (regex.Cached(`(?i)kafka[\w.-]*"?[ \t]*[:=]`).MatchString(f.Text) || clue.DefinesClient(f.Text))
+	isRelated := clue.NamesKafka(path.Base(f.Path)) || (clue.ConcernsKafka(f.Text) && clue.MayDecideDurability(f.Text)) ||
+		(!isTemplate && (regex.Cached(`(?i)kafka[\w.-]*"?[ \t]*[:=]`).MatchString(f.Text) || clue.DefinesClient(f.Text)))
 	if mayHide := mayHideCriticalFinding(f); mayHide || isRelated || f.IsNamed || len(r.files) == 1 {
 		r.note(configfile.Location{File: f.Path}, mayHide, "not read: %v", err)
 	}
@@ -39,7 +39,7 @@ func (r *reader) noteUnreadable(f File, err error) {
 func (r *reader) noteEmbeddedFiles() {
 	for i := range r.Applications {
 		for _, p := range r.Applications[i].Properties {
-			if p.IsUnreadFile && (clue.DefinesClient(p.Value) || clue.ConcernsKafka(p.Value) && clue.MayDecideDurability(p.Value)) {
+			if p.IsUnreadFile && (clue.DefinesClient(p.Value) || (clue.ConcernsKafka(p.Value) && clue.MayDecideDurability(p.Value))) {
 				r.note(p.Location, mayHideCriticalFinding(File{Path: p.File, Text: p.Value}), "not read: the embedded file is invalid, too large or nested too deeply")
 			}
 		}
@@ -49,7 +49,7 @@ func (r *reader) noteEmbeddedFiles() {
 // mayHideCriticalFinding reports whether a file seems to define a cluster, a topic or a risky setting.
 func mayHideCriticalFinding(f File) bool {
 	isForKafka := clue.ConcernsKafka(f.Path) || clue.ConcernsKafka(f.Text) || strings.Contains(strings.ToLower(f.Text), "partition")
-	return !isDocumentation(f) && (isForKafka && slices.ContainsFunc(clue.Settings(f.Text), clue.Setting.MayBeCritical) || clue.DefinesResource(f.Text))
+	return !isDocumentation(f) && ((isForKafka && slices.ContainsFunc(clue.Settings(f.Text), clue.Setting.MayBeCritical)) || clue.DefinesResource(f.Text))
 }
 
 func isDocumentation(f File) bool {
@@ -64,7 +64,7 @@ func mayBeCritical(p Property) bool {
 // that is neither safe nor plainly weak. noteWeakLines reports the weak ones.
 func (r *reader) noteUnreadSettings() {
 	for _, f := range r.files {
-		if r.imported[f.Path] || r.isProse(f) || r.isOnlySearched(f) || IsScript(f.Path) && len(r.files) > 1 {
+		if r.imported[f.Path] || r.isProse(f) || r.isOnlySearched(f) || (IsScript(f.Path) && len(r.files) > 1) {
 			continue
 		}
 		all := slices.DeleteFunc(clue.Settings(f.Text), func(s clue.Setting) bool {

@@ -210,7 +210,7 @@ func (r *reader) variablesBeside(template string, keys []string) (found []*yamlt
 func (r *reader) collectAnsibleVariables() {
 	for _, f := range r.files {
 		r.collectInventory(f)
-		if !r.patterns.variablesFile.MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") && !strings.Contains(f.Text, "\n  hosts:") ||
+		if (!r.patterns.variablesFile.MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") && !strings.Contains(f.Text, "\n  hosts:")) ||
 			strings.Contains(f.Text, "apiVersion:") {
 			continue
 		}

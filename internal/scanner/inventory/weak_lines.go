@@ -97,7 +97,7 @@ func (r *reader) noteWeakLines() {
 func (c *Cluster) MayRequireTwoReplicas() bool {
 	p, isSet := configfile.Find(c.Settings, minISRSetting)
 	count, _ := Count(p)
-	return isSet && count != 1 || !isSet && (c.HasUnknownDefaults || c.Format == "")
+	return (isSet && count != 1) || (!isSet && (c.HasUnknownDefaults || c.Format == ""))
 }
 
 // findUnreadLine returns the first of a file's weak settings that nothing has read. replicas is the value of the
@@ -139,8 +139,8 @@ func (r *reader) suppliesVariables(name string) bool {
 func (r *reader) overriddenVariables(f File) map[string]bool {
 	isOverridden := map[string]bool{}
 	for _, other := range r.files {
-		if isRoleDefault(f.Path) && !isRoleDefault(other.Path) && r.patterns.variablesFile.MatchString(other.Path) ||
-			path.Ext(f.Path) == ".tfvars" && f.Module == "" && other.Module == path.Dir(f.Path) {
+		if (isRoleDefault(f.Path) && !isRoleDefault(other.Path) && r.patterns.variablesFile.MatchString(other.Path)) ||
+			(path.Ext(f.Path) == ".tfvars" && f.Module == "" && other.Module == path.Dir(f.Path)) {
 			for _, s := range clue.Settings(other.Text) {
 				isOverridden[s.Key] = true
 			}

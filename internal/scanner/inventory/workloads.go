@@ -132,13 +132,13 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		c, scripts := r.readContainer(w, container)
 		command := wordsOf(container.Get("command"), container.Get("args"))
 		isServer := c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name")
-		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") || !isServer && !isBrokerImage(c.image.Value) {
+		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") || (!isServer && !isBrokerImage(c.image.Value)) {
 			continue
 		}
 		b = brokerWorkload{workload: w, node: c.node(), image: c.image}
 		runsTool := r.patterns.clientTool.MatchString(command) && !strings.Contains(command, "kafka-server-start")
 		hasSettings := slices.ContainsFunc(b.settings, func(p Property) bool { return p.Location != c.image.Location })
-		if !isServer && (runsTool || kindOf(w.resource) != "StatefulSet" && !hasSettings) {
+		if !isServer && (runsTool || (kindOf(w.resource) != "StatefulSet" && !hasSettings)) {
 			continue
 		}
 		b.rack, b.ephemeralStorage = findRackInScripts(scripts), w.findEphemeralStorage(container, c.logDirs(b.node))
@@ -305,7 +305,7 @@ func (b *brokerWorkload) canJoin(others []brokerWorkload) bool {
 	}
 	first, quorum := &others[0], b.quorumList().Value
 	sharesQuorum := quorum != "" && !isLocalAddress(quorum) && quorum == first.quorumList().Value
-	return (sharesQuorum || stem(b.name) == stem(first.name) && b.isController() != first.isController()) &&
+	return (sharesQuorum || (stem(b.name) == stem(first.name) && b.isController() != first.isController())) &&
 		isNextTo(first.resource.File, b.resource.File) && !slices.ContainsFunc(others, func(other brokerWorkload) bool { return other.name == b.name })
 }
 
@@ -359,7 +359,7 @@ func (r *reader) addWorkloadCluster(set []brokerWorkload) {
 	switch listed, zooKeeper := brokers[0].quorumSize(), brokers[0].get("zookeeper.connect"); {
 	case controllers.Value != "" && (listed.Value == "" || !brokers[0].isController()):
 		c.setControllers(firstPresent(listed, controllers), isCombined)
-	case listed.Value == "" || listed.Value == "1" && zooKeeper.Value != "": // The address of a Service stands for any number of pods.
+	case listed.Value == "" || (listed.Value == "1" && zooKeeper.Value != ""): // The address of a Service stands for any number of pods.
 		c.Controllers = r.zooKeeperReplicas(set[0].workload, zooKeeper.Value)
 	}
 	r.addCluster(c)

@@ -70,7 +70,7 @@ func (b *builder) useArgoChart(source *yamltree.Node) bool {
 		helm := source.Get("helm")
 		hasValues := cmp.Or(helm.Get("values"), helm.Get("valuesObject"), helm.Get("parameters")) != nil
 		b.search.noteSkipped(newGap(configfile.LocationOf(source), "the chart depends on a generator that is not a literal list"),
-			concernsKafka(textOf(source)) || hasValues && b.search.mayInstallKafka(textOf(source)))
+			concernsKafka(textOf(source)) || (hasValues && b.search.mayInstallKafka(textOf(source))))
 		return false
 	case chart != "":
 		b.useRemoteChart(repository, chart, source.Get("targetRevision"))

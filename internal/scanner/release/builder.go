@@ -81,7 +81,7 @@ func (b *builder) useRemoteChart(repository, name string, version *yamltree.Node
 
 // useLocalChart selects a folder or archive, and reports whether it is a chart.
 func (b *builder) useLocalChart(name string) bool {
-	if b.search.charts[name] != nil || path.Ext(name) == ".tgz" && b.search.Exists(name) {
+	if b.search.charts[name] != nil || (path.Ext(name) == ".tgz" && b.search.Exists(name)) {
 		b.Chart = name
 	}
 	return b.Chart != ""
@@ -253,7 +253,7 @@ func (b *builder) mayDecideDurability() bool {
 	brokers := cmp.Or(b.values.Get("kafka"), b.values.Get("cp-kafka")) // of an umbrella chart
 	return mayInstallBrokersOrTopics(b.Name) || mayInstallBrokersOrTopics(b.Chart) ||
 		slices.ContainsFunc(b.RemoteCharts, func(c inventory.RemoteChart) bool { return mayInstallBrokersOrTopics(c.Name) }) ||
-		b.Chart == "" && (brokers.Get("enabled").HasText("true") || cmp.Or(brokers.Get("replicaCount"), brokers.Get("controller")) != nil)
+		(b.Chart == "" && (brokers.Get("enabled").HasText("true") || cmp.Or(brokers.Get("replicaCount"), brokers.Get("controller")) != nil))
 }
 
 // relocated returns a copy of a tree in which each location is replaced.

@@ -84,7 +84,7 @@ func (s *search) loadChart(folder string) *chart {
 		if path.Ext(name) == ".tpl" { // Charts often share helpers, which mention Kafka only for a network policy.
 			return concernsKafka(text) && (clue.MayDecideDurability(text) || regex.Cached(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`).MatchString(text))
 		}
-		return concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, "")) || concernsKafka(path.Base(name))
+		return (concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, ""))) || concernsKafka(path.Base(name))
 	})
 	c.isParent = c.concernsKafka && s.definesReleases(c)
 	c.mayDecideDurability = c.concernsKafka && !inventory.IsOperatorChart(c.name) && (mayInstallBrokersOrTopics(c.name) ||
@@ -153,7 +153,7 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 	}
 	for _, c := range s.chartList {
 		isPinned := remote.Version != "" && !strings.ContainsAny(remote.Version[:1], "*<>x")
-		if c.name != remote.Name || isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText()) {
+		if c.name != remote.Name || (isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText())) {
 			continue
 		}
 		if source != nil {
@@ -225,7 +225,7 @@ func (c *chart) isBitnamiKafka() bool {
 
 // addVendored records a copy of a well-known chart, so that the inventory can check the keys of its values.
 func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
-	if values == nil || !c.isBitnamiKafka() && c.name != "cp-kafka" {
+	if values == nil || (!c.isBitnamiKafka() && c.name != "cp-kafka") {
 		return
 	}
 	v := inventory.VendoredChart{RemoteChart: inventory.RemoteChart{

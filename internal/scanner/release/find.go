@@ -95,7 +95,7 @@ func (s *search) mayInstallKafka(text string) bool {
 func mayInstallBrokersOrTopics(name string) bool {
 	name = path.Base(name)
 	return inventory.IsNamedAfterBrokers(name) || strings.Contains(name, "cp-helm-charts") || hasAnyWord(name, "topic", "topics") ||
-		hasAnyWord(name, "strimzi") && !inventory.IsOperatorChart(name)
+		(hasAnyWord(name, "strimzi") && !inventory.IsOperatorChart(name))
 }
 
 // namesLocalChart reports whether a text refers to a local chart with some property. A reference that ends in a
@@ -106,7 +106,7 @@ func (s *search) namesLocalChart(text string, hasProperty func(*chart) bool) boo
 		isPrefix := match[2] != ""
 		if slices.ContainsFunc(s.chartList, func(c *chart) bool {
 			isNamed := slices.Contains([]string{c.name, path.Base(c.folder)}, path.Base(written))
-			return hasProperty(c) && (isNamed || isPrefix && strings.Contains("/"+c.folder, "/"+written))
+			return hasProperty(c) && (isNamed || (isPrefix && strings.Contains("/"+c.folder, "/"+written)))
 		}) {
 			return true
 		}

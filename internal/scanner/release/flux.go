@@ -70,7 +70,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 	}
 	for _, file := range append([]*yamltree.Node{spec.Get("valuesFile")}, spec.Get("valuesFiles").ItemsOrNil()...) {
 		name := file.TrimmedText()
-		if name == "" || b.Chart == "" && path.Base(name) == "values.yaml" {
+		if name == "" || (b.Chart == "" && path.Base(name) == "values.yaml") {
 			continue
 		}
 		if source.Get("kind").HasText("HelmRepository") {
@@ -96,7 +96,7 @@ func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree
 	}
 	for _, n := range candidates {
 		hash, hasPrefix := strings.CutPrefix(nameOf(n), name+"-")
-		isMatch := n.Get("kind").HasText(kind) && (nameOf(n) == name || hasPrefix && len(hash) == hashLength && n.File == reference.File)
+		isMatch := n.Get("kind").HasText(kind) && (nameOf(n) == name || (hasPrefix && len(hash) == hashLength && n.File == reference.File))
 		if isMatch && (nearest == nil || clue.Nearness(n.File, reference.File) > clue.Nearness(nearest.File, reference.File)) {
 			nearest = n
 		}

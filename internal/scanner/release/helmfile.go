@@ -278,9 +278,9 @@ func (h *helmfile) noteUnassigned(g gap) {
 		own, _ := h.search.Read(h.name) // load has reported the error.
 		text += "\n" + own
 	}
-	mayDecide := clue.ConcernsKafka(text) && clue.MayDecideDurability(text) || h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
+	mayDecide := (clue.ConcernsKafka(text) && clue.MayDecideDurability(text)) || h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
 	for _, match := range regex.Cached(`\bchart: *(.*)`).FindAllStringSubmatch(text, -1) {
-		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) || isTemplated(match[1]) && concernsKafka(text+textOf(h.state()))
+		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) || (isTemplated(match[1]) && concernsKafka(text+textOf(h.state())))
 	}
 	if !mayDecide {
 		h.search.unrelated = append(h.search.unrelated, g.File)

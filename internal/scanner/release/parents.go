@@ -63,7 +63,7 @@ func (s *search) withoutSwitchedOff(c *chart, names []string) (kept []string) {
 	var unused []string
 	for _, name := range names {
 		isOwn := path.Dir(name) == c.folder
-		if isOwn && (s.hasParentWith(path.Base(name)) || len(parents) > 1 && !stage.IsProduction(path.Base(name))) {
+		if isOwn && (s.hasParentWith(path.Base(name)) || (len(parents) > 1 && !stage.IsProduction(path.Base(name)))) {
 			unused = append(unused, name)
 		} else {
 			kept = append(kept, name)

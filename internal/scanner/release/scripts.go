@@ -97,7 +97,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 		flags.Entries = append(flags.Entries, yamltree.Entry{Key: name, Value: scalarAt(configfile.LocationOf(words[i]), value)})
 	}
 	const nameIndex = 2 // helm install [NAME] CHART
-	if len(positional) <= nameIndex || positional[0] != "helm" || positional[1] != "install" && positional[1] != "upgrade" || flags.Get("--dry-run") != nil {
+	if len(positional) <= nameIndex || positional[0] != "helm" || (positional[1] != "install" && positional[1] != "upgrade") || flags.Get("--dry-run") != nil {
 		return nil
 	}
 	chart := positional[min(nameIndex+1, len(positional)-1)]

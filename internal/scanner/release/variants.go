@@ -63,7 +63,7 @@ func (s *search) addVariants(c *chart, names []string, hasSections map[string]bo
 	key, environments := s.findEnvironmentKey(c, names)
 	needsEnvironment := key != "" && c.values.Get(strings.Split(key, ".")...).TrimmedText() == ""
 	isDeployed := s.isUsed[c.folder] || c.isDependency || needsEnvironment || slices.ContainsFunc(names, func(name string) bool {
-		return stage.IsProduction(ownPart(name, c.folder)) || hasSections[name] && !stage.IsNonProduction(ownPart(name, c.folder))
+		return stage.IsProduction(ownPart(name, c.folder)) || (hasSections[name] && !stage.IsNonProduction(ownPart(name, c.folder)))
 	})
 	if isDeployed { // The files in ci only test the chart.
 		names = slices.DeleteFunc(names, func(name string) bool { return path.Dir(name) == path.Join(c.folder, "ci") })
@@ -82,7 +82,7 @@ func (s *search) addVariants(c *chart, names []string, hasSections map[string]bo
 // any other values file by itself.
 func (s *search) findLooseVariants(folder string, names []string) {
 	for _, files := range stacksOf(names, nil) {
-		if len(files) > 1 || len(names) > 1 && isCommonLayer(files[0]) {
+		if len(files) > 1 || (len(names) > 1 && isCommonLayer(files[0])) {
 			s.addVariant(nil, folder, files, nil)
 		}
 	}
@@ -113,7 +113,7 @@ func isCommonLayer(name string) bool {
 		return !slices.Contains([]string{"values", "global", "resource", "resources"}, word)
 	})
 	_, hasStage := stage.OfName(stem)
-	return isGeneric && !strings.ContainsAny(stem, "0123456789") || hasAnyWord(stem, "common", "base", "shared") && !hasStage
+	return (isGeneric && !strings.ContainsAny(stem, "0123456789")) || (hasAnyWord(stem, "common", "base", "shared") && !hasStage)
 }
 
 // ownPart returns a path without the folders that it shares with another one. Their names show nothing about it.
@@ -199,7 +199,7 @@ func (s *search) enclosingChart(name string) *chart {
 func (s *search) ownersOf(name string, values *yamltree.Node, charts []*chart) (owners []*chart) {
 	if c := s.enclosingChart(name); c != nil {
 		isNamedValues := hasAnyWord(strings.TrimPrefix(name, c.folder), "values")
-		if isNamedValues && path.Dir(name) == c.folder || c.shareOfKeys(values) >= minShareIfNamed {
+		if (isNamedValues && path.Dir(name) == c.folder) || c.shareOfKeys(values) >= minShareIfNamed {
 			return []*chart{c}
 		}
 	}
@@ -285,7 +285,7 @@ func (c *chart) rankAsOwner(name string, values *yamltree.Node) []int {
 	// Most charts have keys such as image and replicaCount, so a file that is named after Kafka is not theirs.
 	isForKafka := clue.ConcernsKafka(own) && !slices.ContainsFunc(values.Keys(), c.hasDependency)
 	isForSubcharts := share >= minShareIfNamed && len(slices.DeleteFunc(values.Keys(), func(key string) bool { return !c.hasDependency(key) })) > 1
-	if share < minShare && !isForSubcharts || isForKafka || !hasAnyWord(name, "values") && len(values.Entries) < 2 {
+	if (share < minShare && !isForSubcharts) || isForKafka || (!hasAnyWord(name, "values") && len(values.Entries) < 2) {
 		return nil
 	}
 	return []int{0, int(share * percent), nearness}

@@ -64,14 +64,14 @@ func (r *Repository) markTools(code []inventory.File) {
 func (r *Repository) useOf(folder string, isGoCommand bool, dockerfiles []string) inventory.Use {
 	isInside := func(name string) bool { return strings.HasPrefix(name, folder+"/") }
 	if slices.ContainsFunc(dockerfiles, func(name string) bool {
-		return isInside(name) || !isGoCommand && clue.Nearness(name, folder+"/") >= strings.Count(name, "/")
+		return isInside(name) || (!isGoCommand && clue.Nearness(name, folder+"/") >= strings.Count(name, "/"))
 	}) {
 		return inventory.Built
 	}
 	mention := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(path.Base(folder)) + `\b`)
 	isReferenced := slices.ContainsFunc(r.files, func(f inventory.File) bool { // by a deployment or another project
 		isDeployment := !dependency.IsFile(f.Path) && strings.Contains(f.Text, "image")
-		return (isDeployment || !isGoCommand && !isInside(f.Path)) && (isInside(f.Path) || mention.MatchString(f.Text))
+		return (isDeployment || (!isGoCommand && !isInside(f.Path))) && (isInside(f.Path) || mention.MatchString(f.Text))
 	})
 	if isReferenced {
 		return inventory.Built
@@ -134,7 +134,7 @@ func (r *Repository) markImageFiles(files []inventory.File) {
 		f.IsInImage = slices.ContainsFunc(builds, func(build inventory.File) bool {
 			context := path.Dir(build.Path)
 			return inventory.IsDockerfile(build.Path) &&
-				(context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context) || isCopiedBy(build, f.Path))
+				((context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context)) || isCopiedBy(build, f.Path))
 		})
 	}
 }

@@ -26,7 +26,7 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 	case ".json":
 		_, isApplication := configfile.ProfileOfFile(f.Path)
 		return !isApplication && !dependency.IsFile(f.Path) &&
-			(isJSONSchema(f.Text) || len(f.Text) > longBytes && !clue.MayHideFinding(ctx, strings.NewReader(f.Text)))
+			(isJSONSchema(f.Text) || (len(f.Text) > longBytes && !clue.MayHideFinding(ctx, strings.NewReader(f.Text))))
 	}
 	return false
 }

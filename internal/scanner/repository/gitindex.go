@@ -68,5 +68,5 @@ func (t trackedPaths) has(name string, isFolder bool) bool {
 		name += "/"
 	}
 	i, found := slices.BinarySearch(t, name)
-	return found || isFolder && i < len(t) && strings.HasPrefix(t[i], name)
+	return found || (isFolder && i < len(t) && strings.HasPrefix(t[i], name))
 }

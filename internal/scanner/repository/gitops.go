@@ -120,7 +120,7 @@ func (s *resolution) generateKustomization(folder, entry string) render.File {
 			}
 		}
 		if resource == "" && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") {
-			if text, err := s.Read(name); err != nil || strings.Contains("\n"+text, "\napiVersion:") && strings.Contains("\n"+text, "\nkind:") {
+			if text, err := s.Read(name); err != nil || (strings.Contains("\n"+text, "\napiVersion:") && strings.Contains("\n"+text, "\nkind:")) {
 				resource = name
 			}
 		}

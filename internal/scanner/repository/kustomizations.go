@@ -144,7 +144,7 @@ func (s *resolution) collectInputs(b build, isPruned map[string]bool) *buildInpu
 
 func (in *buildInputs) addKustomization(name string) {
 	if in.isSeen[name] || in.isPruned[name] {
-		in.concernsKafka = in.concernsKafka || !in.isUnrelated[name] && !in.isPruned[name]
+		in.concernsKafka = in.concernsKafka || (!in.isUnrelated[name] && !in.isPruned[name])
 		return
 	}
 	in.isSeen[name] = true

@@ -147,7 +147,7 @@ func noteHelmFailures(rel *release.Release, files []render.File, out *render.Out
 	if len(out.Failures) == 0 {
 		return
 	}
-	concernsDurability := chartMayDecideDurability(files) || out.IsOverLimit || out.IsFailed && inventory.IsNamedAfterBrokers(path.Base(rel.Chart))
+	concernsDurability := chartMayDecideDurability(files) || out.IsOverLimit || (out.IsFailed && inventory.IsNamedAfterBrokers(path.Base(rel.Chart)))
 	hasAcks := slices.ContainsFunc(files, func(f render.File) bool { return !f.IsUntraced && setsAcks(f) })
 	for _, failure := range out.Failures {
 		text := "not rendered: " + failure.Reason
@@ -158,7 +158,7 @@ func noteHelmFailures(rel *release.Release, files []render.File, out *render.Out
 		mayInstallKafka := rel.IsParent && slices.ContainsFunc(files, func(f render.File) bool {
 			return f.Path == failure.File && render.IsGitOpsManifest(f.Text) && clue.ConcernsKafka(f.Text)
 		})
-		mayHideFinding := concernsDurability && !isHarmless || mayInstallKafka
+		mayHideFinding := (concernsDurability && !isHarmless) || mayInstallKafka
 		r.notes = inventory.AppendNote(r.notes, rel.NoteAbout(cmp.Or(failure.Location, rel.Location), text, mayHideFinding))
 	}
 }
@@ -168,8 +168,8 @@ func noteHelmFailures(rel *release.Release, files []render.File, out *render.Out
 func chartMayDecideDurability(files []render.File) bool {
 	isForKafka := slices.ContainsFunc(files, func(f render.File) bool { return !f.IsUntraced && f.Origins == nil && clue.ConcernsKafka(f.Text) })
 	return slices.ContainsFunc(files, func(f render.File) bool {
-		return !f.IsUntraced && (isForKafka && mayDecideDurability(f) || setsAcks(f) || clue.DefinesResource(f.Text)) ||
-			strings.Contains(f.Text, "kind: StatefulSet") && clue.ConcernsKafka(f.Text) || path.Ext(f.Path) == ".tgz" && clue.NamesKafka(path.Base(f.Path))
+		return (!f.IsUntraced && ((isForKafka && mayDecideDurability(f)) || setsAcks(f) || clue.DefinesResource(f.Text))) ||
+			(strings.Contains(f.Text, "kind: StatefulSet") && clue.ConcernsKafka(f.Text)) || (path.Ext(f.Path) == ".tgz" && clue.NamesKafka(path.Base(f.Path)))
 	})
 }
 
@@ -187,7 +187,7 @@ func hasNoKafkaSettings(template render.File, hasAcks bool) bool {
 		strings.Contains(template.Text, "fail ")
 	return (len(kinds) > 0 || isOnlyChecks) && !mayDecideDurability(template) && !slices.ContainsFunc(kinds, func(kind []string) bool {
 		name := strings.Trim(kind[1], " \r\"'")
-		return (!isApplication || name != "Deployment" && name != "DaemonSet") &&
+		return (!isApplication || (name != "Deployment" && name != "DaemonSet")) &&
 			!regex.Cached(`^(Ingress|\w*Route|Service|ServiceAccount|\w*Role(Binding)?|\w+Policy|\w+Monitor|PrometheusRule|Certificate|Issuer|KafkaUser|`+
 				`\w*Secret|PodDisruptionBudget|HorizontalPodAutoscaler|VirtualService|Namespace|PersistentVolume(Claim)?)$`).MatchString(name)
 	})
@@ -200,7 +200,7 @@ func condense(notes []inventory.Note) (condensed []inventory.Note) {
 	for _, n := range notes {
 		i := slices.IndexFunc(groups, func(g []inventory.Note) bool {
 			return g[0].IsUnread == n.IsUnread && g[0].AffectsDurability == n.AffectsDurability &&
-				(n.AffectsDurability && g[0].File == n.File || !n.AffectsDurability && g[0].Text == n.Text)
+				((n.AffectsDurability && g[0].File == n.File) || (!n.AffectsDurability && g[0].Text == n.Text))
 		})
 		if i < 0 {
 			groups = append(groups, []inventory.Note{n})

@@ -102,7 +102,7 @@ func TestScanReportsUnreadFileOnlyIfItMayHideAFinding(t *testing.T) {
 	} {
 		kept, notes := scanRoot(t, writeScannedFiles(t, map[string]string{c.name: c.text}))
 		isReported := len(notes) == 1 && notes[0].IsUnread && notes[0].AffectsDurability && !strings.Contains(notes[0].String(), "\n")
-		if len(kept) > 0 || isReported != c.isReported || !isReported && len(notes) > 0 {
+		if len(kept) > 0 || isReported != c.isReported || (!isReported && len(notes) > 0) {
 			t.Errorf("%q: kept %d files with the notes %v, want reported %v", c.name, len(kept), notes, c.isReported)
 		}
 	}
@@ -236,7 +236,7 @@ func TestSymlinkOutOfThePathsBlocksOnlyIfItMayLeadToSettings(t *testing.T) {
 		if err := os.Symlink(filepath.Join(outside, c.target), filepath.Join(root, c.name)); err != nil {
 			t.Fatal(err)
 		}
-		if _, notes := scanRoot(t, root); (len(notes) > 0) != c.blocks || c.blocks && !notes[0].AffectsDurability {
+		if _, notes := scanRoot(t, root); (len(notes) > 0) != c.blocks || (c.blocks && !notes[0].AffectsDurability) {
 			t.Errorf("%s: got the notes %v, want blocking %t", c.name, notes, c.blocks)
 		}
 	}

@@ -39,7 +39,7 @@ func (e *evaluator) either(owner *syntax.Node, alternatives []*syntax.Node, f *f
 	for _, n := range alternatives {
 		isTaken, isKnown := e.isTaken(n, f)
 		mayRun, maySkip := e.reach(n, owner, f)
-		if !mayRun || isKnown && !isTaken {
+		if !mayRun || (isKnown && !isTaken) {
 			continue
 		}
 		v = v.or(e.evaluate(n, f))
@@ -143,7 +143,7 @@ func (e *evaluator) comparisons() (groups [][]comparison) {
 // addCases adds to a setting that differs between branches the cases of the first variable that changes it.
 func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaconfig.SettingScope, e *evaluator) {
 	const maxCases = 32
-	if len(setting.Values) <= 1 && !setting.MayBeUnset && !setting.IsUnknown || !matches(`(?i)acks|auto.?commit$|offset.store`, setting.Name) {
+	if (len(setting.Values) <= 1 && !setting.MayBeUnset && !setting.IsUnknown) || !matches(`(?i)acks|auto.?commit$|offset.store`, setting.Name) {
 		return
 	}
 	count := 0

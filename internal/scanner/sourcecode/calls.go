@@ -84,7 +84,7 @@ func (e *evaluator) result(function, call *syntax.Node, f *frame) (v value) {
 	switch {
 	case inner == nil:
 		return unknown()
-	case function.IsClass || function.Scope != nil && function.Scope.IsClass && function.Scope.Text == function.Text:
+	case function.IsClass || (function.Scope != nil && function.Scope.IsClass && function.Scope.Text == function.Text):
 		var names []string
 		for _, parameter := range function.Items {
 			names = append(names, parameter.Left.Text)
@@ -115,7 +115,7 @@ func (e *evaluator) arguments(call *syntax.Node, parameters string, f *frame) (v
 	names := strings.Fields(parameters)
 	for i, argument := range call.Items {
 		name := "-"
-		if last := len(names) - 1; i <= last || last >= 0 && strings.HasSuffix(names[last], "...") {
+		if last := len(names) - 1; i <= last || (last >= 0 && strings.HasSuffix(names[last], "...")) {
 			name = names[min(i, last)]
 		}
 		switch {
@@ -204,7 +204,7 @@ func (e *evaluator) viperDefault(key string, use *syntax.Node) value {
 func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	name := normalize(n.Name())
 	receiver := n.Receiver()
-	isStatic := receiver == nil || receiver.Kind == syntax.Name && matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text)
+	isStatic := receiver == nil || (receiver.Kind == syntax.Name && matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text))
 	if change, isSetter := e.setter(n, f); isSetter && (receiver != nil || n.Right != nil) {
 		return e.evaluate(receiver, f).merge(change)
 	}

@@ -62,7 +62,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	if greedy := config.last("greedyautocommit"); greedy.node != nil {
 		base.EarlyCommit = greedyCommit(greedy.node)
 	}
-	isOpen := config.isOpen() && !at.library.setsAcksInSend || at.traits&wrapper != 0
+	isOpen := (config.isOpen() && !at.library.setsAcksInSend) || at.traits&wrapper != 0
 	if config.usesSettings || at.traits&fromSettings != 0 {
 		base.Source = inventory.SettingsFiles
 	} else if isOpen {
@@ -98,7 +98,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 // scopes returns the kinds of client that a site creates. isOpen reports that not all its settings are known.
 func (at *site) scopes(group *match, isOpen bool) (scopes []kafkaconfig.SettingScope) {
 	// Without a lasting group, the offsets are not used after a crash.
-	isAbsent := group.node == nil || group.isEmpty() && group.isNull || !group.isUnknown && len(group.texts) == 1 && group.only() == ""
+	isAbsent := group.node == nil || (group.isEmpty() && group.isNull) || (!group.isUnknown && len(group.texts) == 1 && group.only() == "")
 	if at.role&consumer != 0 && !group.isRandom && (!isAbsent || isOpen || at.traits&needsGroup == 0) {
 		scopes = append(scopes, consumerScope)
 	}
@@ -275,7 +275,7 @@ func (s *search) addTopic(n, home *syntax.Node, e *evaluator, config value) {
 // finish adds the clients to the files of their applications.
 func (s *search) finish() {
 	for _, c := range s.clients {
-		if c.IsImplicit && !s.inheritFactory(c) || c.hasVariant && !c.isUsed {
+		if (c.IsImplicit && !s.inheritFactory(c)) || (c.hasVariant && !c.isUsed) {
 			continue
 		}
 		if c.Scope == producerScope && c.traits&needsSend != 0 && !c.isUsed && !c.hasAcks() {

@@ -217,7 +217,7 @@ func combineTexts(a, b text, operator string) value {
 		return literal(scaleDuration(a.value, b.value), a.node)
 	case operator == "*" && isDurationUnit(a.value):
 		return literal(scaleDuration(b.value, a.value), b.node)
-	case !areNumbers || operator == "/" && y == 0 || operator == "<<" && (y < 0 || y > maxShift) || !syntax.HasWord("+ - * / <<", operator):
+	case !areNumbers || (operator == "/" && y == 0) || (operator == "<<" && (y < 0 || y > maxShift)) || !syntax.HasWord("+ - * / <<", operator):
 		return unknown()
 	case operator == "/":
 		return literal(strconv.FormatInt(x/y, 10), a.node)
@@ -264,7 +264,7 @@ func constant(n *syntax.Node) (v value, isConstant bool) {
 		return literal(durationUnit(name), n), true
 	case syntax.HasWord(enumTypes, qualifier), n.File.Language == syntax.Go && qualifier != "" && matches(goEnumMembers, name):
 		return literal(name, n), true
-	case n.File.Language.Platform() == syntax.Java && (syntax.HasWord(keyClasses, qualifier) || qualifier == "" && syntax.HasWord(importedKeys, name)):
+	case n.File.Language.Platform() == syntax.Java && (syntax.HasWord(keyClasses, qualifier) || (qualifier == "" && syntax.HasWord(importedKeys, name))):
 		return literal(strings.TrimSuffix(name, "_CONFIG"), n), true
 	}
 	return value{}, false

@@ -132,7 +132,7 @@ func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommi
 	for _, c := range clients {
 		c.IsHandlerRead = true
 	}
-	if early.File == "" || len(clients) == 0 || early.NeedsAutoCommit && slices.ContainsFunc(clients, (*client).commitsOnlyMarks) {
+	if early.File == "" || len(clients) == 0 || (early.NeedsAutoCommit && slices.ContainsFunc(clients, (*client).commitsOnlyMarks)) {
 		return
 	}
 	c := *clients[0]
@@ -243,7 +243,7 @@ func (h *handler) collectSteps() {
 // isIteration reports whether a call runs a lambda for each record before it returns.
 func isIteration(call *syntax.Node) bool {
 	return call != nil && call.Kind == syntax.Call && syntax.HasWord("forEach foreach ForEach EachRecord EachPartition", call.Name()) &&
-		(call.Right != nil || len(call.Items) == 1 && call.Items[0].Kind == syntax.Function)
+		(call.Right != nil || (len(call.Items) == 1 && call.Items[0].Kind == syntax.Function))
 }
 
 // isDiscarded reports whether the result of an expression is neither used nor awaited.
@@ -271,7 +271,7 @@ func (h *handler) add(kind stepKind, n *syntax.Node) {
 func (h *handler) addCall(n *syntax.Node) {
 	name := n.Path()
 	getsRecord := h.lastUse > n.Left.Position
-	isStatement := isDiscarded(n) || n.Prefix == "await" || n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err")
+	isStatement := isDiscarded(n) || n.Prefix == "await" || (n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
 	switch {
 	case matches(committing, name) || h.onlyCommits(n):
 		if n.Prefix != "defer" && (getsRecord || len(n.Items) == 0) && h.runsInline(n) {
@@ -305,7 +305,7 @@ func (h *handler) addDecodingTarget(n *syntax.Node) {
 }
 
 func isConstructor(n *syntax.Node) bool {
-	return n.Right != nil && n.Right.Kind == syntax.List || n.Receiver() == nil && n.File.Language != syntax.Go && matches(`^[A-Z]`, n.Name())
+	return (n.Right != nil && n.Right.Kind == syntax.List) || (n.Receiver() == nil && n.File.Language != syntax.Go && matches(`^[A-Z]`, n.Name()))
 }
 
 // runsInline reports whether a node is outside all callbacks of the handler.
@@ -327,9 +327,9 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 	case language == syntax.JavaScript && !matches(starting, n.Path()):
 		functions := h.functionsOf(n)
 		return syntax.HasWord("then catch", n.Name()) ||
-			len(functions) > 0 && !slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" })
+			(len(functions) > 0 && !slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" }))
 	default:
-		return matches(starting, n.Path()) || language == syntax.CSharp && strings.HasSuffix(n.Name(), "Async")
+		return matches(starting, n.Path()) || (language == syntax.CSharp && strings.HasSuffix(n.Name(), "Async"))
 	}
 }
 
@@ -382,7 +382,7 @@ func (h *handler) commitBeforeEffect() (likely inventory.EarlyCommit) {
 			break
 		}
 		hasWorked := h.hasWorked || slices.ContainsFunc(h.steps[:i], func(earlier step) bool {
-			return earlier.hasEffect() || earlier.kind == processing && earlier.Decision == nil && !earlier.MaySkip(s.Node)
+			return earlier.hasEffect() || (earlier.kind == processing && earlier.Decision == nil && !earlier.MaySkip(s.Node))
 		})
 		var early inventory.EarlyCommit
 		if s.kind == commit && slices.ContainsFunc(h.steps[i:], func(later step) bool { return later.hasEffect() && precedes(s.Node, later.Node) }) {
@@ -441,7 +441,7 @@ func (h *handler) onlyCommits(call *syntax.Node) bool {
 // Scala are plain blocks, so there the work must be in the block of the commit.
 func precedes(commit, work *syntax.Node) bool {
 	hasPlainBlocks := commit.File.Language == syntax.Kotlin || commit.File.Language == syntax.Scala
-	return !commit.MaySkip(work) && (!hasPlainBlocks || commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position)
+	return !commit.MaySkip(work) && (!hasPlainBlocks || (commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position))
 }
 
 // isFinishedInTime reports whether the handler may complete the work that a step postpones before it polls again.
@@ -449,8 +449,8 @@ func (h *handler) isFinishedInTime(i int) bool {
 	postponed := h.steps[i]
 	if postponed.kind != batched {
 		return slices.ContainsFunc(h.steps, func(s step) bool {
-			return s.kind == wait && (s.Kind == syntax.Call || !s.MaySkip(postponed.Node)) ||
-				postponed.kind == queued && s.kind == otherCall && s.Position > postponed.Position && s.Loop != postponed.Loop
+			return (s.kind == wait && (s.Kind == syntax.Call || !s.MaySkip(postponed.Node))) ||
+				(postponed.kind == queued && s.kind == otherCall && s.Position > postponed.Position && s.Loop != postponed.Loop)
 		})
 	}
 	return !h.spansPolls(postponed.Node) || slices.ContainsFunc(h.steps[i:], func(s step) bool {
@@ -474,11 +474,11 @@ func (h *handler) spansPolls(call *syntax.Node) bool {
 			test = test.Parent
 		}
 		comparison := test.Outer(syntax.Binary)
-		hasThreshold = hasThreshold || comparison != nil && comparison.Right.Text != "0"
-		isEmptied = isEmptied || o.Parent == nil || strings.HasSuffix(test.Name(), "Empty") || comparison != nil && comparison.Right.Text == "0"
+		hasThreshold = hasThreshold || (comparison != nil && comparison.Right.Text != "0")
+		isEmptied = isEmptied || o.Parent == nil || strings.HasSuffix(test.Name(), "Empty") || (comparison != nil && comparison.Right.Text == "0")
 	}
-	hasInnerLoop := call.Loop != h.loop || call.Scope != h.start && call.Scope != h.start.Scope || h.holdsRecord["it"]
-	return !hasInnerLoop || hasThreshold && !isEmptied
+	hasInnerLoop := call.Loop != h.loop || (call.Scope != h.start && call.Scope != h.start.Scope) || h.holdsRecord["it"]
+	return !hasInnerLoop || (hasThreshold && !isEmptied)
 }
 
 // commitOfPostponed returns how the records that a step leaves for later are committed, or the zero value.

@@ -153,14 +153,14 @@ func newWordSet(text string) *wordSet {
 }
 
 func isLetterAt(text string, i int) bool {
-	return i >= 0 && i < len(text) && (text[i] == '_' || 'a' <= text[i]|0x20 && text[i]|0x20 <= 'z')
+	return i >= 0 && i < len(text) && (text[i] == '_' || ('a' <= text[i]|0x20 && text[i]|0x20 <= 'z'))
 }
 
 func containsWord(text, word string) bool {
 	for start := 0; word != ""; start += len(word) {
 		i := strings.Index(text[start:], word)
 		start += i
-		if i < 0 || !isLetterAt(text, start-1) && !isLetterAt(text, start+len(word)) {
+		if i < 0 || (!isLetterAt(text, start-1) && !isLetterAt(text, start+len(word))) {
 			return i >= 0
 		}
 	}
@@ -199,7 +199,7 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 		return nil
 	}
 	for _, s := range candidates {
-		if s.language.Platform() != from.language.Platform() || s.isolated != "" && s.isolated != from.isolated {
+		if s.language.Platform() != from.language.Platform() || (s.isolated != "" && s.isolated != from.isolated) {
 			continue
 		}
 		rank := clue.Nearness(s.path, from.path)
@@ -265,7 +265,7 @@ func (s *source) mentions(other *source) bool { return strings.Contains(s.text, 
 func functionsIn(file *syntax.File, call *syntax.Node) (all []*syntax.Node) {
 	var exact []*syntax.Node
 	for _, n := range file.Named[call.Name()] {
-		if n.Kind != syntax.Function || n.Right == nil && !n.IsClass || call.IsIn(n) && !n.IsClass {
+		if n.Kind != syntax.Function || (n.Right == nil && !n.IsClass) || (call.IsIn(n) && !n.IsClass) {
 			continue
 		}
 		if len(n.Items) == len(call.Items) {

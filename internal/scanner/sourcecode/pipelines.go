@@ -78,11 +78,11 @@ func (st *stream) collect(nodes []*syntax.Node, depth int) {
 	for _, n := range nodes {
 		switch name := n.Path(); {
 		case n.Kind != syntax.Call || matches(reporting, name):
-		case isTell(n) || startsFuture(n) && isDropped(n):
+		case isTell(n) || (startsFuture(n) && isDropped(n)):
 			st.handOff = cmp.Or(st.handOff, n)
 		case startsFuture(n):
 			st.hasEffect = true
-		case len(functionsIn(n.File, n)) == 0 && (matches(plumbing, name) || matches(decoding, name)) || isConstructor(n):
+		case (len(functionsIn(n.File, n)) == 0 && (matches(plumbing, name) || matches(decoding, name))) || isConstructor(n):
 		case depth < maxCalls && len(st.functionsOf(n)) == 1 && !st.functionsOf(n)[0].IsClass:
 			function := st.functionsOf(n)[0]
 			st.collect(function.File.Nodes[function.Position+1:max(function.Position, function.Right.Position)+1], depth+1)
@@ -114,7 +114,7 @@ func isDropped(future *syntax.Node) bool {
 			return false
 		}
 	}
-	for ; n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Kind == syntax.Function && n.Parent.Text == ""); n = n.Parent {
+	for ; n.Parent != nil && (n.Parent.Kind == syntax.Block || (n.Parent.Kind == syntax.Function && n.Parent.Text == "")); n = n.Parent {
 		if block := n.Parent; block.Kind == syntax.Block && block.Items[len(block.Items)-1] != n {
 			return true
 		}

@@ -18,5 +18,5 @@ func isInProbe(n *syntax.Node) bool {
 		}
 	}
 	stem := normalize(clue.Stem(n.File.Path))
-	return matches(names, stem) || stem == "kafka" && matches(names, normalize(path.Base(path.Dir(n.File.Path)))+stem)
+	return matches(names, stem) || (stem == "kafka" && matches(names, normalize(path.Base(path.Dir(n.File.Path)))+stem))
 }

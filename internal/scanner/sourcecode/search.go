@@ -119,7 +119,7 @@ func (s *search) constructorsIn(f *syntax.File, imported []library) (sites []sit
 	for i := range imported {
 		l := &imported[i]
 		isOther := func(other library) bool { return other.client != l.client && other.importOf(f) != "" }
-		if l.platform != f.Language.Platform() || l.importOf(f) == "" && (!s.isSharedWith(l, f, imported) || slices.ContainsFunc(imported, isOther)) {
+		if l.platform != f.Language.Platform() || (l.importOf(f) == "" && (!s.isSharedWith(l, f, imported) || slices.ContainsFunc(imported, isOther))) {
 			continue
 		}
 		for k := range l.patterns {
@@ -166,7 +166,7 @@ func (s *search) isOwnFunction(n *syntax.Node, p *pattern, l *library) bool {
 		return false
 	}
 	isImported := slices.ContainsFunc(n.File.Imports, func(line string) bool { return matches(l.imports, line) && containsWord(line, n.Name()) })
-	return !isImported && len(s.functionsOf(n)) > 0 || len(functionsIn(n.File, n)) > 0
+	return (!isImported && len(s.functionsOf(n)) > 0) || len(functionsIn(n.File, n)) > 0
 }
 
 // nodesIn returns the calls and subclasses, or the literals for a marker, that match the pattern.
@@ -176,7 +176,7 @@ func (p *pattern) nodesIn(f *syntax.File, l *library) (found []*syntax.Node) {
 		for _, o := range f.Named[aliasOf(f, last)] {
 			receiver := o.Receiver().Name()
 			switch {
-			case strings.Contains(name, ".") && (qualifier == "" && receiver == "" || !matches("(?i)"+qualifier, receiver)):
+			case strings.Contains(name, ".") && ((qualifier == "" && receiver == "") || !matches("(?i)"+qualifier, receiver)):
 			case !strings.Contains(name, ".") && l != nil && l.goPackage != "" && receiver != l.packageIn(f):
 			case p.traits&marker != 0:
 				found = append(found, enclosingLiteral(o))
@@ -201,7 +201,7 @@ func isZeroValue(n *syntax.Node) bool {
 func isNeverAssigned(declaration *syntax.Node) bool {
 	isField := declaration.Scope != nil && declaration.Scope.IsClass
 	return !isParameter(declaration) && !slices.ContainsFunc(declaration.File.Named[declaration.Left.Text], func(o *syntax.Node) bool {
-		return o.Kind == syntax.Pair && isField || o.Outer(syntax.Assign) != nil && o.Parent != declaration && !o.Parent.IsDeclaration
+		return (o.Kind == syntax.Pair && isField) || (o.Outer(syntax.Assign) != nil && o.Parent != declaration && !o.Parent.IsDeclaration)
 	})
 }
 
@@ -304,7 +304,7 @@ func (e *evaluator) completeBuilder(n *syntax.Node, v value) value {
 		n = n.Parent
 	}
 	v = e.evaluate(n, nil)
-	if n.Parent == nil || n.Parent.Right != n && !isZeroValue(n) {
+	if n.Parent == nil || (n.Parent.Right != n && !isZeroValue(n)) {
 		return v
 	}
 	occurrences := e.localsOf(n.File, n.Parent.Text, nil)

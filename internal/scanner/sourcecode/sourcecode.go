@@ -48,7 +48,7 @@ func IsRelevant(f inventory.File) bool {
 func mentionsClient(text string) bool {
 	return clue.ContainsAny(text, "afka", "KAFKA", "sarama", "kgo.", "faust", "brod.", "brod:", "goka", "quixstreams", " acks:", "(acks=", "{acks:",
 		"Racecar", "WaterDrop", "PRE_PROCESSING", "eachMessage", "onsumer.poll(", "onsumer.commit(", "onsumer.Commit(", ".FetchMessage(") ||
-		strings.Contains(text, ".ReadMessage(") && !strings.Contains(text, ".ReadMessage()") // A WebSocket's has no argument.
+		(strings.Contains(text, ".ReadMessage(") && !strings.Contains(text, ".ReadMessage()")) // A WebSocket's has no argument.
 }
 
 // mentionsDecisiveSetting reports whether code may set acks or automatic commits for a client in another file.
@@ -146,7 +146,7 @@ func (s *source) isolate(top string) {
 	if i := slices.IndexFunc(folders[:len(folders)-1], stage.IsTestOrExampleFolder); i >= 0 {
 		kind, _ = stage.OfName(folders[i])
 		s.isolated = top + path.Join(folders[:i+1]...) + "/"
-		s.isTest = s.isTest || kind.Strength == stage.Strong || kind.Name == stage.Test && kind.Strength == stage.Moderate
+		s.isTest = s.isTest || kind.Strength == stage.Strong || (kind.Name == stage.Test && kind.Strength == stage.Moderate)
 	}
 }
 

@@ -61,7 +61,7 @@ func mayConfigure(f *source, all []library) bool {
 		explicit[i].patterns = slices.DeleteFunc(slices.Clone(all[i].patterns), func(p pattern) bool { return p.traits&implicit != 0 })
 	}
 	return mayConstruct(f, explicit) || matches(`Kafka(Producer|Consumer)[<(\[]`, f.text) ||
-		mayWrap(f.text) && foreignImports(&syntax.File{Imports: importLines(f.text)}, all) != ""
+		(mayWrap(f.text) && foreignImports(&syntax.File{Imports: importLines(f.text)}, all) != "")
 }
 
 // importLines returns the lines that look like imports, without parsing the file.
@@ -166,7 +166,7 @@ func (s *search) indirectConstructor(f *syntax.File, imported []library) *syntax
 // isUsedAsValue reports whether the name of a constructor is an argument, a value or a superclass.
 func (l *library) isUsedAsValue(n *syntax.Node) bool {
 	switch parent, qualifier := n.Parent, n.Receiver().Name(); {
-	case parent == nil || n.Kind != syntax.Name && n.Kind != syntax.Member || l.goPackage != "" && qualifier != l.packageIn(n.File):
+	case parent == nil || (n.Kind != syntax.Name && n.Kind != syntax.Member) || (l.goPackage != "" && qualifier != l.packageIn(n.File)):
 		return false
 	case l.platform == syntax.Java || l.platform == syntax.CSharp:
 		return parent.Kind == syntax.Member && parent.Text == "new"
@@ -175,7 +175,7 @@ func (l *library) isUsedAsValue(n *syntax.Node) bool {
 	case parent.Kind == syntax.Call:
 		return parent.Left != n && !matches(`(?i)isinstance|issubclass|cast|mock|patch|typevar|inject`, parent.Path())
 	default:
-		return parent.Kind == syntax.Function || parent.Kind == syntax.Assign && parent.Right == n
+		return parent.Kind == syntax.Function || (parent.Kind == syntax.Assign && parent.Right == n)
 	}
 }
 
@@ -205,7 +205,7 @@ func (s *search) sendWithoutProducer(f *syntax.File, imported []library) *syntax
 	}
 	// These frameworks inject a producer that the settings files configure.
 	isInjected := matches(`spring|smallrye|quarkus|micronaut|microprofile|\.inject\.`, strings.Join(f.Imports, " "))
-	if len(imported) == 0 || isInjected || slices.ContainsFunc(imported, isKnown) || s.code[f.Path] != nil && len(s.code[f.Path].Clients) > len(s.sites[f]) {
+	if len(imported) == 0 || isInjected || slices.ContainsFunc(imported, isKnown) || (s.code[f.Path] != nil && len(s.code[f.Path].Clients) > len(s.sites[f])) {
 		return nil
 	}
 	for _, n := range f.Nodes {

@@ -117,7 +117,7 @@ func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
 	best := -1
 	home := s.byPath[c.homes[len(c.homes)-1].File.Path]
 	for _, f := range slices.Concat(s.sourcesWith("ReadMessage"), s.sourcesWith("FetchMessage")) {
-		if f.isolated != "" && f.isolated != home.isolated || s.tree(f) == nil || s.projectOf(f.path) != c.project && !c.hasHome(f.tree) {
+		if (f.isolated != "" && f.isolated != home.isolated) || s.tree(f) == nil || (s.projectOf(f.path) != c.project && !c.hasHome(f.tree)) {
 			continue
 		}
 		for _, n := range slices.Concat(f.tree.Named["ReadMessage"], f.tree.Named["FetchMessage"]) {
@@ -133,7 +133,7 @@ func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
 // rankRead returns -1 for a name that is not the method of a reader.
 func (c *client) rankRead(n *syntax.Node, home string) int {
 	const scopeRank, directRank = 1000, 2000 // more than any path has folders
-	if call := n.Outer(syntax.Call); n.Kind != syntax.Member || call != nil && len(call.Items) != 1 {
+	if call := n.Outer(syntax.Call); n.Kind != syntax.Member || (call != nil && len(call.Items) != 1) {
 		return -1
 	}
 	rank := max(clue.Nearness(n.File.Path, c.File), clue.Nearness(n.File.Path, home))
@@ -224,7 +224,7 @@ func (s *search) placeStrays(project string, strays []stray) {
 		if !c.hasAcks() {
 			setting := all.setting(s.acksName(c.library))
 			// A configuration that is fully visible shows no way in which the value reaches it.
-			setting.MayBeUnset = c.Source == inventory.OnlyCode && !c.library.setsAcksInSend || len(all.texts) > 1
+			setting.MayBeUnset = (c.Source == inventory.OnlyCode && !c.library.setsAcksInSend) || len(all.texts) > 1
 			setting.Fix = inventory.Replacement{}
 			c.Settings = append(slices.Clip(c.Settings), setting)
 			isPlaced = true
@@ -234,7 +234,7 @@ func (s *search) placeStrays(project string, strays []stray) {
 		isWeak := slices.ContainsFunc(stray.texts, func(t text) bool { return clue.IsWeakAcks(configfile.WithDefaults(t.value)) })
 		switch isOneOfSeveral := stray.node.Branch != nil && len(all.texts) > 1; {
 		case isPlaced || !isWeak:
-		case !isOneOfSeveral && (stray.isCertain || !hasProducer && matches(`(?i)produc`, s.byPath[stray.node.File.Path].text)):
+		case !isOneOfSeveral && (stray.isCertain || (!hasProducer && matches(`(?i)produc`, s.byPath[stray.node.File.Path].text))):
 			code := s.codeOf(stray.node.File.Path)
 			code.Clients = append(code.Clients, inventory.CodeClient{
 				Scope: producerScope, Library: libraryOf(stray.node.File), Location: locationOf(stray.node),

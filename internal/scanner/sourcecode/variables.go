@@ -62,7 +62,7 @@ func (e *evaluator) variable(occurrences []*syntax.Node, use *syntax.Node, f *fr
 	for _, o := range occurrences {
 		isLocal := o.Scope == use.Scope && o.File == use.File
 		assignment := o.Outer(syntax.Assign)
-		if o == use || isLocal && cmp.Or(assignment, o).Position > use.Position && (isAssigned || assignment == nil) {
+		if o == use || (isLocal && cmp.Or(assignment, o).Position > use.Position && (isAssigned || assignment == nil)) {
 			continue
 		}
 		switch mayRun, maySkip := e.reach(o, use, f); {
@@ -208,7 +208,7 @@ func (e *evaluator) registered(class string, f *source) (v value) {
 		last := call.Items[len(call.Items)-1]
 		for _, object := range append([]*syntax.Node{last}, last.Results...) {
 			name := object.Name()
-			if name == class || name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name)) {
+			if name == class || (name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name))) {
 				v = v.or(e.evaluate(object, nil))
 			}
 		}
@@ -245,7 +245,7 @@ func (e *evaluator) argumentFor(parameter, call *syntax.Node, f *frame) value {
 }
 
 func isNamedArgument(n *syntax.Node) bool {
-	return n.Kind == syntax.Spread || n.Kind == syntax.Pair && n.Text != ""
+	return n.Kind == syntax.Spread || (n.Kind == syntax.Pair && n.Text != "")
 }
 
 // fieldOfFile returns the value of a field or a global variable, preferably one of the same file.
@@ -286,7 +286,7 @@ func (e *evaluator) field(name, qualifier string, use *syntax.Node) value {
 			v = e.variable(occurrences, use, nil)
 		}
 		for _, o := range file.Named[name] {
-			if o.Kind == syntax.Pair && v.isEmpty() || o.Kind == syntax.Pair && file.Language == syntax.Go {
+			if (o.Kind == syntax.Pair && v.isEmpty()) || (o.Kind == syntax.Pair && file.Language == syntax.Go) {
 				v = v.or(e.evaluate(o.Right, nil))
 			} else if o.Kind == syntax.Function && !o.IsClass && len(o.Items) == 0 {
 				v = v.or(e.evaluate(o, nil))
@@ -383,11 +383,11 @@ func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
 	if method := o.Outer(syntax.Member).Outer(syntax.Call); method != nil && isMap {
 		call = method
 	}
-	if call == nil || call.Kind != syntax.Call || call.Left == o || !isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err") {
+	if call == nil || call.Kind != syntax.Call || call.Left == o || (!isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err")) {
 		return value{}
 	}
 	isModelled := syntax.HasWord(entrySetters+" "+mapSetters+" "+collections+" "+blockCalls+" "+removers+" clear", normalize(call.Name())) ||
-		call.Receiver() == o && matches(`(?i)^(set|with|let$)`, call.Name())
+		(call.Receiver() == o && matches(`(?i)^(set|with|let$)`, call.Name()))
 	if isModelled || isLibraryPackage(o.File, call.Receiver().Name()) || matches(harmlessCalls, call.Path()) || matches(securityNames, call.Name()) ||
 		len(e.functionsOf(call)) > 0 {
 		return value{}
@@ -466,7 +466,7 @@ func (e *evaluator) changeByCall(call, argument *syntax.Node, f *frame) (v value
 		}
 	}
 	isOption := call.File.Language == syntax.Go && call.Left.Kind == syntax.Name && declaringFunction(call.Left) != nil
-	if isOption || len(functions) == 0 && matches(fillingCalls, call.Name()) && !matches(securityNames, call.Name()) {
+	if isOption || (len(functions) == 0 && matches(fillingCalls, call.Name()) && !matches(securityNames, call.Name())) {
 		return value{bindings: []binding{{}}}
 	}
 	return v

@@ -35,13 +35,13 @@ func (s *search) addWrappers(files []*syntax.File, all []library) {
 		imports := foreignImports(f, all)
 		// A framework for .NET registers its clients with the host, and its name need not mention Kafka.
 		mayRegister := f.Language == syntax.CSharp && !hasClient[s.projectOf(f.Path)]
-		if imports == "" && !mayRegister || len(s.sites[f]) > 0 || matches(unsupportedImports, strings.Join(f.Imports, "\n")) {
+		if (imports == "" && !mayRegister) || len(s.sites[f]) > 0 || matches(unsupportedImports, strings.Join(f.Imports, "\n")) {
 			continue
 		}
 		l := &library{platform: f.Language.Platform(), keys: "requiredAcks=acks requireAcks=acks autoCommit=enable.auto.commit"}
 		for _, n := range f.Nodes {
 			r := wrapperRole(n)
-			if r == 0 || !isImported(n, imports) && (!mayRegister || !isRegistration(n)) || s.isDefinedElsewhere(n) {
+			if r == 0 || (!isImported(n, imports) && (!mayRegister || !isRegistration(n))) || s.isDefinedElsewhere(n) {
 				continue
 			}
 			at := site{&pattern{role: r, parameters: "*...", traits: wrapper}, l, n}
@@ -105,7 +105,7 @@ func (s *search) isDefinedElsewhere(call *syntax.Node) bool {
 	name := call.Name()
 	from := s.byPath[call.File.Path]
 	return slices.ContainsFunc(s.sourcesWith(name), func(other *source) bool {
-		if other.isolated != "" && other.isolated != from.isolated || other == from && from.language != syntax.CSharp || s.tree(other) == nil {
+		if (other.isolated != "" && other.isolated != from.isolated) || (other == from && from.language != syntax.CSharp) || s.tree(other) == nil {
 			return false
 		}
 		return strings.Contains(other.text, "type "+name+" ") ||

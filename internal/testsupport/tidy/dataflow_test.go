@@ -206,7 +206,7 @@ func (f *dataFlow) addCall(call *ast.CallExpr) {
 // signatureOf returns the signature of the called function, or nil if the call is not followed.
 func (f *dataFlow) signatureOf(call *ast.CallExpr) *types.Signature {
 	t := f.info.Types[call.Fun]
-	if function, ok := f.objectOf(call.Fun).(*types.Func); !t.IsValue() || ok && !isFollowed(function) {
+	if function, ok := f.objectOf(call.Fun).(*types.Func); !t.IsValue() || (ok && !isFollowed(function)) {
 		return nil
 	}
 	signature, _ := t.Type.Underlying().(*types.Signature)

@@ -227,8 +227,8 @@ func (c *nameCheck) holdsName(v value) bool {
 	for queue := []value{v}; len(queue) > 0; queue = queue[1:] {
 		v := queue[0]
 		declared, isConstant := c.flow.objectOf(v.expr).(*types.Const)
-		if v.expr == nil && c.isName[source{value: v}] || isConstant && isFollowed(declared) &&
-			declared.Pkg().Path() == c.constants {
+		if (v.expr == nil && c.isName[source{value: v}]) || (isConstant && isFollowed(declared) &&
+			declared.Pkg().Path() == c.constants) {
 			found = true
 			continue
 		}
@@ -261,7 +261,7 @@ func (c *nameCheck) checkConstant(e ast.Expr, text string, path []token.Pos) {
 	name, _, _ = strings.Cut(name, " ") // Tests name a statistic of a metric as in "lag.time max".
 	name, _, isIncomplete := strings.Cut(name, anyText)
 	isIncomplete = isIncomplete || strings.HasSuffix(name, ".") || strings.HasPrefix(text, "{")
-	if !slices.ContainsFunc(c.names, func(n string) bool { return n == name || isIncomplete && strings.HasPrefix(n, name) }) {
+	if !slices.ContainsFunc(c.names, func(n string) bool { return n == name || (isIncomplete && strings.HasPrefix(n, name)) }) {
 		report("there is no %s %q; if that is intended, end the line in // name: and the reason", c.noun, name)
 	}
 	literal, isLiteral := e.(*ast.BasicLit)

@@ -76,7 +76,7 @@ func UniformPoints(from, to time.Duration, records float64) iter.Seq[Point] {
 		points := 8
 		width := 1.0 / 8
 		// Use a single value if the interval is narrower than the sketch's resolution.
-		if near := from / 64; from == to || to-from < near && from-to < near {
+		if near := from / 64; from == to || (to-from < near && from-to < near) {
 			points = 1
 			width = 1
 		}

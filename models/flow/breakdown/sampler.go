@@ -56,7 +56,7 @@ func (s *Sampler[R]) Add(record R, during timespan.Span, length time.Duration, w
 			b.explain(s.observe(record))
 		}
 	}
-	if s.risingSeconds > 0 && (at > s.intervalEnd || at > s.collectAt && seconds <= s.risingSeconds) {
+	if s.risingSeconds > 0 && (at > s.intervalEnd || (at > s.collectAt && seconds <= s.risingSeconds)) {
 		s.Flush()
 	}
 	if seconds <= s.risingSeconds || !d.timeline.Wants(at, seconds) {

@@ -36,7 +36,7 @@ func (cs *clusterSimulator) delayJobsUntilControllerIsActive() {
 // (BrokerLifecycleManager.RegistrationTimeoutEvent).
 func (cs *clusterSimulator) delayRegistration(b *faults.BrokerFault) {
 	b.SetRegistrationWait(0)
-	if cs.quorum == nil || b.KeepsRunning() && b.ReplacementFault == nil {
+	if cs.quorum == nil || (b.KeepsRunning() && b.ReplacementFault == nil) {
 		return
 	}
 	_, runEnd := cs.LoadAndRunEnd()

@@ -238,7 +238,7 @@ func (cs *clusterSimulator) checkTargetsOfDueFaults() {
 func (cs *clusterSimulator) checkTargets(b *faults.BrokerFault) {
 	for _, broker := range b.Brokers {
 		i := slices.IndexFunc(cs.faults, func(x *faults.BrokerFault) bool {
-			return (x.At < b.At || x.At == b.At && x.IsOperatorStop) && b.At < x.RestartAt() &&
+			return (x.At < b.At || (x.At == b.At && x.IsOperatorStop)) && b.At < x.RestartAt() &&
 				classify.IsBrokerFault(x.Kind) && slices.Contains(x.Brokers, broker)
 		})
 		switch {
@@ -284,7 +284,7 @@ func (cs *clusterSimulator) storeOperatorFaults() {
 // and the earlier fault is over in all partitions that the later one hits. Such faults are separate
 // incidents, however soon they follow each other.
 func IsSeparatedByOperator(c *topology.Topology, earlier, later *faults.BrokerFault) bool {
-	if !earlier.IsOperatorStop && !later.IsOperatorStop || len(earlier.Brokers) == 0 || later.At < servingAt(c, earlier) {
+	if (!earlier.IsOperatorStop && !later.IsOperatorStop) || len(earlier.Brokers) == 0 || later.At < servingAt(c, earlier) {
 		return false
 	}
 	return !slices.ContainsFunc(earlier.PartitionCatchUps, func(x faults.PartitionCatchUp) bool {

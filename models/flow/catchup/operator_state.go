@@ -114,7 +114,7 @@ func (cs *clusterSimulator) observePartition(s *operator.ClusterState, p int32, 
 		if isInISR(i) {
 			isr++
 		} else {
-			o.isLeaderCandidate[b], o.hasLostLeadership[b] = false, o.hasLostLeadership[b] || i == 0 && len(replicas) > 1
+			o.isLeaderCandidate[b], o.hasLostLeadership[b] = false, o.hasLostLeadership[b] || (i == 0 && len(replicas) > 1)
 		}
 	}
 	if isr == 0 {

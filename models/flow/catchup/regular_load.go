@@ -124,7 +124,7 @@ func (cs *clusterSimulator) leaderOf(p int32) (leader kafka.BrokerID, inSync int
 			continue
 		}
 		inSync++
-		if leader == kafka.NoBroker || cs.bandwidthByBroker[leader].isCatchingUp && !cs.bandwidthByBroker[b].isCatchingUp {
+		if leader == kafka.NoBroker || (cs.bandwidthByBroker[leader].isCatchingUp && !cs.bandwidthByBroker[b].isCatchingUp) {
 			leader = b
 		}
 	}

@@ -99,7 +99,7 @@ func (cs *clusterSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) b
 		later := cs.regularLoad.activeFaultByBroker[x]
 		if later != nil && later.At > b.At && cs.findLaggingReplica(p, x) == nil {
 			failedLater++
-			oneReturns = oneReturns || later.Downtime != scenario.Forever && !later.LosesLogs()
+			oneReturns = oneReturns || (later.Downtime != scenario.Forever && !later.LosesLogs())
 		}
 	}
 	return oneReturns && failedLater >= cs.Spec.Topics[topic].EffectiveMinISR()
@@ -142,7 +142,7 @@ func (cs *clusterSimulator) awaitsReturningLeader(p int32) bool {
 	return !cs.Spec.Topics[topic].Config.UncleanElection &&
 		slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
 			b := cs.regularLoad.activeFaultByBroker[x]
-			return cs.findLaggingReplica(p, x) == nil && (b == nil || b.Downtime != scenario.Forever && !b.LosesLogs())
+			return cs.findLaggingReplica(p, x) == nil && (b == nil || (b.Downtime != scenario.Forever && !b.LosesLogs()))
 		})
 }
 

@@ -280,7 +280,7 @@ func (cs *clusterSimulator) runStep(step time.Duration) {
 			}
 		}
 		t.CopiedFraction = max(0, 1-missing/cs.logSize(t.Partition))
-		if missing > 0 || j.brokerFault == nil && !cs.hasController() {
+		if missing > 0 || (j.brokerFault == nil && !cs.hasController()) {
 			return
 		}
 		t.CompletedAt = cs.now

@@ -46,7 +46,7 @@ func (r *compactedReader) compactedParts(l *backlog.Range, m *member) []rangePar
 		return nil
 	}
 	for k, topic := range g.spec.Topics {
-		if !r.scenario.IsCleaned(topic) || l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k {
+		if !r.scenario.IsCleaned(topic) || (l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k) {
 			continue
 		}
 		if part := r.partOfTopic(l, m, k); part.keyDensity > 0 {
@@ -69,7 +69,7 @@ func (r *compactedReader) partOfTopic(l *backlog.Range, m *member, topic int) (p
 	for p := range candidates {
 		x := &candidates[p]
 		if x.topicIndex != topic ||
-			l.Partition == backlog.AllPartitions && (x.ownerIndex == noOwner || &g.members[x.ownerIndex] != m) {
+			(l.Partition == backlog.AllPartitions && (x.ownerIndex == noOwner || &g.members[x.ownerIndex] != m)) {
 			continue
 		}
 		log := r.cleaners.CleanedLog(g.spec.Topics[topic], x.partitionNumber)

@@ -117,7 +117,7 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 	}
 	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides
 	// when it is evicted. With an even flow, all members would leave and rejoin together.
-	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate || rate <= maxEvictedRecordRate && d.hasEvictions
+	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate || (rate <= maxEvictedRecordRate && d.hasEvictions)
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}

@@ -153,7 +153,7 @@ func (g *group) applyEvent(f *memberEvent) {
 	}
 	if g.failedToForm {
 		c := &g.membership.Members[f.member]
-		c.Up = f.kind == memberStarts || c.Up && f.kind != memberCrashes && f.kind != memberLeaves
+		c.Up = f.kind == memberStarts || (c.Up && f.kind != memberCrashes && f.kind != memberLeaves)
 		g.metrics.recordMemberCount(g)
 		return
 	}
@@ -259,7 +259,7 @@ func (g *group) nextEventTime() sim.Time {
 	c := &g.timeline
 	next := c.loadEnd
 	if g.now >= c.loadEnd {
-		if g.now >= c.runEnd || g.isAbsent() || len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && !g.share.HoldsLocks() {
+		if g.now >= c.runEnd || g.isAbsent() || (len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && !g.share.HoldsLocks()) {
 			return sim.Never
 		}
 		next = min(g.now.Add(time.Second), c.runEnd)

@@ -56,7 +56,7 @@ func (st *Stage) newOpenTransactions(g *group) *openTransactions {
 // transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions). The records of the last
 // period of length unsent never leave the member.
 func (o *openTransactions) leaveOpen(g *group, member int32, resumesAt sim.Time, unsent time.Duration) {
-	if o == nil || !g.isConsuming(member) || resumesAt <= o.stalledUntil[member] && g.now < o.stalledUntil[member] {
+	if o == nil || !g.isConsuming(member) || (resumesAt <= o.stalledUntil[member] && g.now < o.stalledUntil[member]) {
 		return
 	}
 	began := max(0, g.members[member].lastCommitTime(g, g.now))

@@ -71,7 +71,7 @@ func (f *failingRecords) prepare(g *group, seed uint64) {
 	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
 	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
 	// add only one record to each poll.
-	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.spec.IsShareGroup() {
+	if (len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer()) || g.spec.IsShareGroup() {
 		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
 	}
 	if classify.BlocksOnFailingRecords(g.spec) {

@@ -84,7 +84,7 @@ func (g *group) areIdentical(a, b int32) bool {
 	same := func(v, w float64) bool { return math.Abs(v-w) <= backlog.Epsilon*max(v, backlog.Epsilon) }
 	if !same(x.brokerBacklog.Count(), y.brokerBacklog.Count()) ||
 		!same(x.fetchBuffer.Count(), y.fetchBuffer.Count()) || !same(x.pollRecordCount, y.pollRecordCount) ||
-		x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
+		(x.pollRecordCount > 0 && x.pollEnd != y.pollEnd) {
 		return false
 	}
 	c := &g.membership.Members[a]

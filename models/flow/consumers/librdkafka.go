@@ -43,7 +43,7 @@ func (g *group) storedRecordsAt(m *member, at sim.Time) float64 {
 // background when it crashes or exceeds max.poll.interval.ms.
 func (g *group) committedPollFraction(m *member, v *rebalance.OwnershipChange) float64 {
 	missed := g.missedPollTime(m)
-	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.membership.Members[v.Member].Up && missed == 0 {
+	if !g.commitsInBackground() || m.pollRecordCount == 0 || (g.membership.Members[v.Member].Up && missed == 0) {
 		return 0
 	}
 	return g.storedRecordsAt(m, m.lastCommitTime(g, min(v.At, cmp.Or(missed, sim.Never)))) / m.pollRecordCount
@@ -54,9 +54,9 @@ func (g *group) committedPollFraction(m *member, v *rebalance.OwnershipChange) f
 // commit has fired since the call returned.
 func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
 	commitsFirst := g.commitsEachRecord() && g.commitTiming == scenario.CommitBeforeProcessing
-	if !g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+	if (!g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst) || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
 		m.pollRecordCount > 0 || m.crashedAt == v.At ||
-		g.drawn.isActive && g.drawn.isPerRecord {
+		(g.drawn.isActive && g.drawn.isPerRecord) {
 		return
 	}
 	m.crashedAt = v.At

@@ -157,8 +157,8 @@ func (g *group) returnInFlightRecords(
 
 // isPollCommitted reports whether the offsets of the owner's whole current poll are committed when it loses a partition.
 func (g *group) isPollCommitted(v *rebalance.OwnershipChange, alive bool) bool {
-	committed := g.commitTiming == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
-	return committed && (g.state == nil || alive && g.spec.UsesWarmupReplicas())
+	committed := g.commitTiming == scenario.CommitBeforeProcessing || (alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground)
+	return committed && (g.state == nil || (alive && g.spec.UsesWarmupReplicas()))
 }
 
 // partitionFractionOfMember returns the fraction of a member's records that come from partition p.
@@ -352,7 +352,7 @@ func (g *group) unblockPartitions() {
 			m.brokerBacklog.Add(l)
 		}
 		arrived := g.drawn.round(g.arrivedWhileBlocked(p, g.now))
-		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= backlog.Epsilon {
+		if g.fetchesAtOnce(m) || (len(x.backlog) == 0 && arrived <= backlog.Epsilon) {
 			g.metrics.endRebalancePause(x, g.now)
 		}
 		m.brokerBacklog.Add(x.aboveHighWatermark)
@@ -381,7 +381,7 @@ func (g *group) unblockPartitions() {
 // application to take its buffered records or to poll again (maybeFetch in models/batch).
 func (g *group) fetchesAtOnce(m *member) bool {
 	return g.rules.Prefetches ||
-		m.fetchBuffer.Count() <= backlog.Epsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
+		(m.fetchBuffer.Count() <= backlog.Epsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll))
 }
 
 // applyOffsetReset skips the whole backlog of a partition whose offset is reset to the end of the log.

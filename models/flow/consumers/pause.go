@@ -158,7 +158,7 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
 	g := &st.Spec.Groups[group]
 	i := slices.IndexFunc(st.Spec.Faults, func(f scenario.Fault) bool {
-		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
+		hits := f.Target.Kind == scenario.TargetClients || (f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group)
 		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.SessionTimeout()
 	})
 	if i < 0 || g.IsShareGroup() || !clientrules.OfConsumer(g.Client).FetchesOnlyInPoll {

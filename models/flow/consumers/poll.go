@@ -31,7 +31,7 @@ func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 		arrived += amount
 		arrivedUntil = until
 	}
-	if !c.Up || c.Paused || m.pollRecordCount > 0 && m.pollEnd > next {
+	if !c.Up || c.Paused || (m.pollRecordCount > 0 && m.pollEnd > next) {
 		addArrivals(next)
 		return arrived
 	}
@@ -92,7 +92,7 @@ const minPollsToCombine = 8
 // time left. Otherwise it is 1.
 func (g *group) pollsToCombine(member int32, left time.Duration) float64 {
 	m := &g.members[member]
-	if g.isHung(member) || g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll {
+	if g.isHung(member) || (g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll) {
 		return 1
 	}
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
@@ -149,7 +149,7 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 			m.brokerBacklog.Append(l)
 		}
 	}
-	if m.isNewlySlowed || m.isDrainingWriteStall && startsWithFirstResponse {
+	if m.isNewlySlowed || (m.isDrainingWriteStall && startsWithFirstResponse) {
 		// Producers need many round trips to flush their buffers, so a waiting fetch returns only a part
 		// of the backlog. Full polls would keep the members in phase and overstate the peak of the lag.
 		// After a slowdown, equal first polls would likewise make all members leave and rejoin together.
@@ -158,7 +158,7 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.Count())))
 	}
 	// librdkafka fetches while the application works.
-	if (polls > 1 || g.rules.Prefetches && !startsWithFirstResponse) && m.fetchBuffer.Count() < limit {
+	if (polls > 1 || (g.rules.Prefetches && !startsWithFirstResponse)) && m.fetchBuffer.Count() < limit {
 		g.refillBuffer(m, at, limit-m.fetchBuffer.Count())
 	}
 	m.currentPollRecords = m.fetchBuffer.Take(g.retries.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])

@@ -148,7 +148,7 @@ func (g *group) blockForever() {
 // neverReads reports whether a group has no offset to start from, or gives up every fetch before
 // the broker responds.
 func neverReads(spec *scenario.Spec, g *scenario.Group) bool {
-	return g.Config.ResetNone || clientrules.OutwaitsFetchTimeout(g) && !canFillFetch(spec, g)
+	return g.Config.ResetNone || (clientrules.OutwaitsFetchTimeout(g) && !canFillFetch(spec, g))
 }
 
 // canFillFetch reports whether the partitions of one fetch can supply fetch.min.bytes. Each counts

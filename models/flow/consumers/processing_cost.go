@@ -179,7 +179,7 @@ func (g *group) processingTime(m *member, at sim.Time, records float64) time.Dur
 // whether it does.
 func (g *group) applySpeedChange(f *memberEvent, m, worker *member) bool {
 	switch {
-	case f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.members[f.member] != m:
+	case (f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds) || &g.members[f.member] != m:
 		return false
 	case f.kind == memberSlowdownStarts:
 		worker.slowdownFactor *= f.slowdownFactor

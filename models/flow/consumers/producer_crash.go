@@ -26,7 +26,7 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 		for _, i := range streams {
 			s := &st.Streams[i]
 			// Without acks=all, the records are already in the log.
-			if s.ForwardingGroupIndex != setup.NoIndex || x.WaitsForFollower && s.Config.Acks != scenario.AcksAll {
+			if s.ForwardingGroupIndex != setup.NoIndex || (x.WaitsForFollower && s.Config.Acks != scenario.AcksAll) {
 				continue
 			}
 			records := st.recordsCrashedDuring(s, timespan.Span{From: start, To: x.RecordsVisibleAt})

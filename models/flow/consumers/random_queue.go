@@ -61,7 +61,7 @@ func (q *randomQueue) prepare(g *group, sources []arrivalSource, peakWait time.D
 	c := &g.spec.Config
 	records := maxQueueWork / (len(g.members) + len(g.partitions))
 	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
-		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional })
+		(c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional }))
 	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
 		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
 		return

@@ -112,5 +112,5 @@ func (g *group) followsCutOff(arrivedAt sim.Time) bool {
 // its fetch buffer, unless the group uses a link: the link's rate limit applies at the poll, so the
 // buffered records have yet to cross it.
 func (g *group) canPoll(m *member) bool {
-	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon
+	return !g.isCutOffFromSource() || (g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon)
 }

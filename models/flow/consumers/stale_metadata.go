@@ -113,7 +113,7 @@ func (s *staleMetadata) readyTime(partition, member int32, at sim.Time) sim.Time
 		return at
 	}
 	m := s.members[member]
-	if m == nil || !s.delaysAllAssigned && s.lostLeaders[partition] <= m.noticedCount {
+	if m == nil || (!s.delaysAllAssigned && s.lostLeaders[partition] <= m.noticedCount) {
 		return at
 	}
 	if m.readyAt == 0 && at < min(m.expiresAt, s.outageEnd) {

@@ -61,7 +61,7 @@ func (g *group) delayUntilRestored(p, member int32, at sim.Time, triesLostBroker
 	case g.spec.UsesWarmupReplicas():
 		g.state.ActivateTask(p, member, at)
 		return
-	case slices.Contains(g.growth.unwrittenPartitions, p) || !g.state.HasHolder(p) && g.growth.createdCounts != nil:
+	case slices.Contains(g.growth.unwrittenPartitions, p) || (!g.state.HasHolder(p) && g.growth.createdCounts != nil):
 		g.state.SetHolder(p, member) // An added partition has no state yet.
 	default:
 		var keptState bool

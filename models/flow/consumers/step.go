@@ -290,7 +290,7 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 		m := &g.members[i]
 		hasRecords := m.queuedRecords() > backlog.Epsilon || m.pollRecordCount > 0
 		m.isDrainingWriteStall = m.isDrainingWriteStall && hasRecords
-		if g.drawn.isActive && g.membership.Members[i].Up || hasRecords ||
+		if (g.drawn.isActive && g.membership.Members[i].Up) || hasRecords ||
 			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}

@@ -18,7 +18,7 @@ func (st *Stage) observeTruncations(g *group) {
 	for i := range st.Effects.Truncations() {
 		t := &st.Effects.Truncations()[i]
 		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.Stream == t.Stream })
-		if k < 0 || !st.Spec.IsMirror(g.spec) && st.isMirrored(t.Stream.TopicIndex) || !g.residence.measured.Contains(t.At) {
+		if k < 0 || (!st.Spec.IsMirror(g.spec) && st.isMirrored(t.Stream.TopicIndex)) || !g.residence.measured.Contains(t.At) {
 			continue
 		}
 		if st.IsMirroredOnlyForFailover(t.Stream.TopicIndex) && st.Faults.IsClusterDestroyed(g.spec.Cluster, g.timeline.runEnd) {

@@ -70,7 +70,7 @@ func (w *partitionWaits) stallCauseAt(now sim.Time) *breakdown.Cause {
 	for _, x := range w.stalls {
 		event := x.cause.EventAt(now)
 		other := charged.cause.EventAt(now)
-		if charged.until <= now || x.until > now && (event.Precedes(other) || !other.Precedes(event) && x.until > charged.until) {
+		if charged.until <= now || (x.until > now && (event.Precedes(other) || (!other.Precedes(event) && x.until > charged.until))) {
 			charged = x
 		}
 	}
@@ -124,7 +124,7 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 			continue
 		}
 		now := g.paceOf(m, m.replayedFraction())
-		if clock.current.To != g.now || now != clock.pace && !now.isNear(clock.pace) {
+		if clock.current.To != g.now || (now != clock.pace && !now.isNear(clock.pace)) {
 			w.chargeWork(g, clock, m, now.replayedFraction)
 		}
 		clock.current.To = next

@@ -114,7 +114,7 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 			w := peakWait(t, stagetest.New(t, waitScenario, c.settings...))
 			largest := w.Parts.ByReason()[0].Events[0]
 			// A step, in which the lag is observed once, is 1/40 of the lag.
-			if largest.State != c.want || c.share > 0 && !(math.Abs(largest.Seconds/w.Seconds-c.share) <= 0.025) {
+			if largest.State != c.want || (c.share > 0 && !(math.Abs(largest.Seconds/w.Seconds-c.share) <= 0.025)) {
 				t.Errorf("the peak of %g s consists of %v", w.Seconds, w.Parts)
 			}
 			if w.Group != "g" || w.Topic != "t" || w.Timeline == nil || (len(w.Users) > 0) != (c.want.Event == wait.DiskBusy) {

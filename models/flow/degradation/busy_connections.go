@@ -57,7 +57,7 @@ func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
 			b.FetcherLimit = limit
 			l.Window = min(l.Window, defaults.Windows().Replication())
 		}
-		b.AreSlow = b.AreSlow || l.IsSlow() && l.Utilization() > minEstimatedUtilization
+		b.AreSlow = b.AreSlow || (l.IsSlow() && l.Utilization() > minEstimatedUtilization)
 	}
 	return all
 }
@@ -159,7 +159,7 @@ func (st *Stage) busyConnectionFaults(cluster int) ([]degradingFault, error) {
 	peak, _, isMeanMuchLower := st.requestsAtPeakAndMean(&x)
 	busiest, _ := peak.BusiestFetcherLoad(st.Spec)
 	b.Replication = busiest / b.FetcherLimit
-	if len(peak.Writers) == 0 || !b.AreSlow && !st.shouldSampleConnections(b, &peak) {
+	if len(peak.Writers) == 0 || (!b.AreSlow && !st.shouldSampleConnections(b, &peak)) {
 		return nil, nil
 	}
 	state, err := st.Sampler.Degradation(st.Ctx, &peak, 0)

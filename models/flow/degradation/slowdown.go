@@ -56,8 +56,8 @@ func (s MachineSlowdown) ApplyToCPU(use float64, h *scenario.Hardware) float64 {
 func (x *Period) RoundTripDelay(broker int, peer scenario.Target) (delay time.Duration) {
 	includes := func(side []scenario.Target, node scenario.Target) bool {
 		whole := scenario.Target{Kind: node.Kind, Group: node.Group}
-		return slices.Contains(side, node) || node.Kind == scenario.TargetGroupMember &&
-			(slices.Contains(side, whole) || slices.Contains(side, scenario.Target{Kind: scenario.TargetClients}))
+		return slices.Contains(side, node) || (node.Kind == scenario.TargetGroupMember &&
+			(slices.Contains(side, whole) || slices.Contains(side, scenario.Target{Kind: scenario.TargetClients})))
 	}
 	ends := [2]scenario.Target{{Kind: scenario.TargetBroker, Node: broker}, peer}
 	for i := range x.Request.Faults {

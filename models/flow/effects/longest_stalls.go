@@ -16,7 +16,7 @@ import (
 
 // RaiseLongestStall records a period in which a partition acknowledged no records of a stream.
 func (log *Log) RaiseLongestStall(s *recordstream.Stream, stall timespan.Span, cause *breakdown.Cause) {
-	if s.WriterPeriod != nil && !s.WriterPeriod.Overlaps(stall) || !log.raise(s.TopicIndex, stall.Length()) {
+	if (s.WriterPeriod != nil && !s.WriterPeriod.Overlaps(stall)) || !log.raise(s.TopicIndex, stall.Length()) {
 		return
 	}
 	// The margin keeps the rounding errors of parts from making an equal stall look longer.

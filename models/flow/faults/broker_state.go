@@ -44,9 +44,9 @@ func (st *Stage) BrokerStatesAt(at sim.Time) []BrokerState {
 func (st *Stage) AcceptsWrites(p int32, inSync int) bool {
 	topic, _ := st.Cluster.TopicOf(p)
 	return inSync >= st.Spec.Topics[topic].EffectiveMinISR() ||
-		inSync > 0 && slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
+		(inSync > 0 && slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
 			return st.Streams[i].Config.Acks != scenario.AcksAll
-		})
+		}))
 }
 
 // IsWritable reports whether a partition has enough replicas for at least one of its producers,

@@ -216,7 +216,7 @@ func (st *Stage) QuorumForCatchUp(clusterIndex int) quorum.History {
 	hasOperations := st.Spec.Clusters[clusterIndex].Operator != nil || st.Spec.HasReplicaMoves()
 	stopsControllers := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool { return b.FailedControllerIDs != nil })
 	losesMajority := slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
-	if classify.NeedsQuorumHistory(st.Spec) || hasOperations && stopsControllers && losesMajority {
+	if classify.NeedsQuorumHistory(st.Spec) || (hasOperations && stopsControllers && losesMajority) {
 		return history
 	}
 	return nil

@@ -26,7 +26,7 @@ const (
 
 // IsCutOffFrom reports whether the partition blocks the link between two different nodes.
 func (s SideSet) IsCutOffFrom(other SideSet) bool {
-	return s&FirstSide != 0 && other&secondSide != 0 || s&secondSide != 0 && other&FirstSide != 0
+	return (s&FirstSide != 0 && other&secondSide != 0) || (s&secondSide != 0 && other&FirstSide != 0)
 }
 
 // A NetworkPartition is a fault that blocks the links between two sets of nodes, as it affects one

@@ -141,7 +141,7 @@ func (p *NetworkPartition) addClientsInRegion(spec *scenario.Spec, region int, s
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		isMirror := g.Forward != nil && g.Cluster != region && spec.Topics[*g.Forward].Cluster == region
-		if g.Location == nil && isMirror || g.Location != nil && g.Location.Cluster == region {
+		if (g.Location == nil && isMirror) || (g.Location != nil && g.Location.Cluster == region) {
 			p.addClients(spec, &scenario.Target{Kind: scenario.TargetGroupMember, Group: i}, side)
 		}
 	}

@@ -30,7 +30,7 @@ func (st *Stage) resolveProducerCrashes() {
 	losesZone := zones.StopsAnyProducer(st.Spec)
 	for i := range st.Spec.Faults {
 		if f := &st.Spec.Faults[i]; CrashedProducerOf(st.Spec, f) != setup.NoIndex ||
-			losesZone && (f.Kind == scenario.RackLoss || f.Kind == scenario.MachineLoss) {
+			(losesZone && (f.Kind == scenario.RackLoss || f.Kind == scenario.MachineLoss)) {
 			faults = append(faults, i)
 		}
 	}

@@ -33,7 +33,7 @@ func (st *Stage) resolveBrokerFaults(diskFull []BrokerFault, random *rng.Stream)
 	st.pendingRestarts = nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember ||
+		if f := &spec.Faults[i]; (classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember) ||
 			classify.IsControllerFault(f) || classify.IsPartitionFault(f) {
 			faults = append(faults, i)
 		}

@@ -60,7 +60,7 @@ func (b *Backlog) RecordStep(step timespan.Span, isLagging bool, unforwarded fun
 	if b.TracksCalls {
 		interval = callSampleInterval
 	}
-	if !isLagging && !b.isLagging || isLagging && b.isLagging && step.To >= b.detailedUntil && step.To.Sub(b.Samples[n-1].At) < interval {
+	if (!isLagging && !b.isLagging) || (isLagging && b.isLagging && step.To >= b.detailedUntil && step.To.Sub(b.Samples[n-1].At) < interval) {
 		return
 	}
 	current := unforwarded()

@@ -104,7 +104,7 @@ func (x *incident) firstFaultOnSameBrokers(i int) int {
 // by then, and reports whether it did.
 func mergeFaults(first, second *scenario.Fault) bool {
 	isPartition := first.Kind == scenario.NetworkPartition || second.Kind == scenario.NetworkPartition
-	if isPartition || first.Duration != scenario.Forever && second.At > first.At+first.Duration {
+	if isPartition || (first.Duration != scenario.Forever && second.At > first.At+first.Duration) {
 		return false
 	}
 	if second.Duration == scenario.Forever {

@@ -106,7 +106,7 @@ func (st *Stage) addContext(x *incident) {
 	c.outages = slices.DeleteFunc(st.Faults.VoterOutages(clusterIndex, st.Faults.BrokerFaults()), func(o quorum.Outage) bool {
 		losesQuorum := slices.ContainsFunc(history, func(q quorum.Period) bool { return !q.HasMajority && q.Overlaps(o.Span) })
 		// A controller that shuts down hands over at once.
-		return !o.Overlaps(c.window) || o.Kind == scenario.BrokerStop && !losesQuorum
+		return !o.Overlaps(c.window) || (o.Kind == scenario.BrokerStop && !losesQuorum)
 	})
 	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
 	c.producerSides = make([]faults.SideSet, len(c.partitions))

@@ -91,7 +91,7 @@ func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 		if restoredAt <= b.At {
 			elect(restoredAt, replicas[0])
 		}
-		if !slices.Contains(b.Brokers, periods[len(periods)-1].Broker) || b.KeepsRunning() && b.Downtime < c.SessionTimeout {
+		if !slices.Contains(b.Brokers, periods[len(periods)-1].Broker) || (b.KeepsRunning() && b.Downtime < c.SessionTimeout) {
 			continue
 		}
 		states := st.Faults.BrokerStatesAt(b.At)

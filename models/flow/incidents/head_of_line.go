@@ -42,7 +42,7 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
 			}
 			waiting := timespan.Span{From: at, To: at.Add(wait.To)}
-			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting) {
+			if classes[i].placement[0] != 0 || (outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting)) {
 				continue
 			}
 			if leaders[b] == nil {

@@ -126,7 +126,7 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= rounding.AllRecordsFractionThreshold ||
-		p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes && !s.Config.AdaptivePartitioner {
+		(p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes && !s.Config.AdaptivePartitioner) {
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())

@@ -59,7 +59,7 @@ func (st *Stage) causeOfPhase(event wait.Event, phase timespan.Span, replicas []
 // causeOfWait returns the cause of one producer's wait in a sampled stall. A producer that sends its first request
 // late also waits later for the timeout of that request.
 func (r *stallRecovery) causeOfWait(stall, waited timespan.Span) *breakdown.Cause {
-	if r.cause == nil || waited.To <= stall.To || r.slack == 0 && r.lostUntil == 0 {
+	if r.cause == nil || waited.To <= stall.To || (r.slack == 0 && r.lostUntil == 0) {
 		return r.cause
 	}
 	return breakdown.Overlay([]breakdown.Stall{{Span: stall, Cause: r.cause}}, wait.RequestTimeout)

@@ -47,7 +47,7 @@ func (g *Group) healthyWait(seconds float64, metric groupMetric, samples []basel
 	for _, b := range samples {
 		_, waits := metric(b.Baseline)
 		o := waits.Nearest(seconds)
-		if nearest.Parts == nil || o.Parts != nil && math.Abs(o.Parts.Total()-seconds) < math.Abs(nearest.Parts.Total()-seconds) {
+		if nearest.Parts == nil || (o.Parts != nil && math.Abs(o.Parts.Total()-seconds) < math.Abs(nearest.Parts.Total()-seconds)) {
 			nearest = o
 		}
 	}

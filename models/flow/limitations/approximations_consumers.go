@@ -34,7 +34,7 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason:     "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
 		},
 		{
-			applies: c.hasLongPolls && c.hasRebalances || c.exceedsPollInterval, metrics: []string{metricname.RebalancePause},
+			applies: (c.hasLongPolls && c.hasRebalances) || c.exceedsPollInterval, metrics: []string{metricname.RebalancePause},
 			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are " +
 				"estimated.",
 		},
@@ -278,7 +278,7 @@ func (c *conditions) shareGroupApproximations() []approximation {
 			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
-			applies: hasShareGroup && (c.hasWriteStall && c.hasLongPolls ||
+			applies: hasShareGroup && ((c.hasWriteStall && c.hasLongPolls) ||
 				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) })),
 			metrics: []string{metricname.RecordsDuplicatedConsumed}, bias: result.TooHigh, factor: 30,
 			reason: "The records whose locks expire during a network partition or after a write stall are only estimated.",

@@ -191,7 +191,7 @@ func (c *conditions) outageOverlaps(matches func(*scenario.Fault) bool) func(fir
 	return func(first, second *scenario.Fault) bool {
 		lasts := second.At-first.At < c.estimateFaultDuration(first)
 		return lasts &&
-			(classify.StopsBrokers(first) && matches(second) || matches(first) && classify.StopsBrokers(second))
+			((classify.StopsBrokers(first) && matches(second)) || (matches(first) && classify.StopsBrokers(second)))
 	}
 }
 

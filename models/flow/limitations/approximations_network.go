@@ -95,7 +95,7 @@ func (c *conditions) partitionTargets() (hasPartition, namesProducer, namesMembe
 			namesMembers = namesMembers || t.Kind == scenario.TargetGroupMember ||
 				t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetClients
 			namesPart = namesPart || t.Kind == scenario.TargetConsumerNode ||
-				t.Kind == scenario.TargetService && t.Node > 0
+				(t.Kind == scenario.TargetService && t.Node > 0)
 		}
 	}
 	return hasPartition, namesProducer, namesMembers, namesPart

@@ -86,8 +86,8 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	isCombinedController := classify.IsControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
 	if !classify.IsPartitionFault(f) && !isCombinedController &&
 		(!classify.IsBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
-		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember &&
-			f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+		c.hasRebalances = c.hasRebalances || (f.Target.Kind == scenario.TargetGroupMember &&
+			f.Kind != scenario.SlowDownstream) || f.Kind == scenario.NodeLoss
 		if f.Kind == scenario.SlowDownstream {
 			c.hasSlowDownstream = true
 			c.exceedsPollInterval = c.exceedsPollInterval ||
@@ -104,7 +104,7 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		c.hasWriteStall = c.hasWriteStall || t.ReplicationFactor == t.EffectiveMinISR()
-		c.losesOnlyReplica = c.losesOnlyReplica || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
+		c.losesOnlyReplica = c.losesOnlyReplica || (t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData)
 	}
 }
 
@@ -112,7 +112,7 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 func canLoseQuorum(spec *scenario.Spec, f *scenario.Fault) bool {
 	c := &spec.Clusters[f.Target.Cluster]
 	return c.VoterCount() < 3 && (classify.IsControllerFault(f) ||
-		classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
+		(classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss)))
 }
 
 // mayExpireWithoutQuorum reports whether enough controllers can be down for longer than a producer's delivery timeout.
@@ -121,7 +121,7 @@ func mayExpireWithoutQuorum(spec *scenario.Spec) bool {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		stopsController := classify.IsControllerFault(f) ||
-			classify.StopsBrokers(f) && (spec.Clusters[f.Target.Cluster].Controllers == 0 || f.Kind == scenario.RackLoss)
+			(classify.StopsBrokers(f) && (spec.Clusters[f.Target.Cluster].Controllers == 0 || f.Kind == scenario.RackLoss))
 		expires := func(p scenario.Producer) bool { return expiresIn(&p, f.Duration) }
 		if !stopsController || !slices.ContainsFunc(spec.Producers, expires) {
 			continue

@@ -41,7 +41,7 @@ func failsBatchesInTurn(p *scenario.Producer) bool {
 
 // mayGiveUpInSlowdown reports whether a degradation, a reassignment or a change of settings can exhaust some retries.
 func (s scopeQuery) mayGiveUpInSlowdown() bool {
-	return s.hasProducer(givesUpAfterTimeouts) || s.hasProducer(clientrules.GivesUpEarly) && s.HasFaultOfKind(scenario.ConfigChange)
+	return s.hasProducer(givesUpAfterTimeouts) || (s.hasProducer(clientrules.GivesUpEarly) && s.HasFaultOfKind(scenario.ConfigChange))
 }
 
 // failedSendOmissions lists when the flow model misses the sends that a producer gives up. It takes them from sampled

@@ -258,14 +258,14 @@ func (s scopeQuery) mayExpireSessions(f *scenario.Fault) bool {
 // mayCauseRetries reports whether a slow or lossy network can fence a leader or time out a produce request.
 func (s scopeQuery) mayCauseRetries(f *scenario.Fault) bool {
 	timesOut := func(p *scenario.Producer) bool { return guarantee.LongestRequestDelay(f) >= p.Config.RequestTimeout }
-	return s.mayExpireSessions(f) || slowsNetwork(f) && s.hasWriter(timesOut)
+	return s.mayExpireSessions(f) || (slowsNetwork(f) && s.hasWriter(timesOut))
 }
 
 func (s scopeQuery) clusterOmissions() []omission {
 	overlapsDegradation := func(outage *scenario.Fault) bool {
 		return classify.StopsBrokers(outage) && s.HasFault(func(f *scenario.Fault) bool {
 			return classify.IsDegradation(f) &&
-				(f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
+				(f.Process != nil || outage.Process != nil || (outage.At >= f.At && outage.At-f.At <= f.Duration))
 		})
 	}
 	return []omission{
@@ -339,7 +339,7 @@ func mayBeEvictedBeforeFirstCommit(g *scenario.Group) bool {
 }
 
 func stopsMember(f *scenario.Fault) bool {
-	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream ||
+	return (f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream) ||
 		f.Kind == scenario.NodeLoss
 }
 
@@ -370,7 +370,7 @@ func (s scopeQuery) consumerLibraryOmissions() []omission {
 	return []omission{
 		{
 			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
-				return (g.Config.Library.AutoOffsetStore && commitsEarly(g) || g.Config.Librdkafka.AutoOffsetStore && g.StoresOffsetsBeforeProcessing()) &&
+				return ((g.Config.Library.AutoOffsetStore && commitsEarly(g)) || (g.Config.Librdkafka.AutoOffsetStore && g.StoresOffsetsBeforeProcessing())) &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{metricname.RecordsLostSkipped},
@@ -468,7 +468,7 @@ func (s scopeQuery) windowOmissions() []omission {
 	return []omission{
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
-				return g.Windows != nil && (interleaves && g.Windows.Gap+g.Windows.Grace < time.Second ||
+				return g.Windows != nil && ((interleaves && g.Windows.Gap+g.Windows.Grace < time.Second) ||
 					g.Processing.Failing != nil)
 			}),
 			[]string{metricname.WindowsWrong, metricname.WindowsWrongLate, metricname.WindowsMissing, metricname.RecordsLate},

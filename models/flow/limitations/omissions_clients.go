@@ -125,8 +125,8 @@ func clientsOfTopics(clientsByTopic [][]int, topics []int) (clients []int) {
 
 func newScope(spec *scenario.Spec, label string, topics, producers, groups []int) scopeQuery {
 	isInScope := func(t scenario.Target) bool {
-		return t.Kind == scenario.TargetProducer && slices.Contains(producers, t.Producer) ||
-			t.Kind == scenario.TargetGroupMember && slices.Contains(groups, t.Group)
+		return (t.Kind == scenario.TargetProducer && slices.Contains(producers, t.Producer)) ||
+			(t.Kind == scenario.TargetGroupMember && slices.Contains(groups, t.Group))
 	}
 	part := new(*spec)
 	part.Faults = nil

@@ -194,8 +194,8 @@ func (s scopeQuery) mayWriteToPausedLeader() bool {
 // computes the mean number of its unsent and unacknowledged records, which can round to 0.
 func (s scopeQuery) crashesProducer(withOutbox bool) bool {
 	return s.HasFault(func(f *scenario.Fault) bool {
-		return f.Kind == scenario.ProducerCrash && s.Producers[f.Target.Producer].HasOutbox == withOutbox ||
-			f.Kind == scenario.ServiceCrash && s.Services[f.Target.Service].Publishes != nil && !withOutbox ||
+		return (f.Kind == scenario.ProducerCrash && s.Producers[f.Target.Producer].HasOutbox == withOutbox) ||
+			(f.Kind == scenario.ServiceCrash && s.Services[f.Target.Service].Publishes != nil && !withOutbox) ||
 			s.hasProducer(func(p *scenario.Producer) bool { return p.HasOutbox == withOutbox && zones.StopsProducer(s.Spec, f, p) })
 	})
 }
@@ -217,7 +217,7 @@ func (s scopeQuery) cutsOffProducer(matches func(*scenario.Producer, time.Durati
 		targets := slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1])
 		for _, i := range s.producers {
 			includesProducer := func(t scenario.Target) bool {
-				return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer && t.Producer == i
+				return t.Kind == scenario.TargetClients || (t.Kind == scenario.TargetProducer && t.Producer == i)
 			}
 			if classify.IsPartitionFault(f) && matches(&s.Producers[i], f.Duration) &&
 				slices.ContainsFunc(targets, includesProducer) {

@@ -59,7 +59,7 @@ func appendShareChanges(changes []ShareChange, from, to []BrokerStreamShare) []S
 		switch {
 		case len(from) > 0 && len(to) > 0 && from[0] == to[0]:
 			from, to = from[1:], to[1:]
-		case len(to) == 0 || len(from) > 0 && from[0].StreamIndex <= to[0].StreamIndex:
+		case len(to) == 0 || (len(from) > 0 && from[0].StreamIndex <= to[0].StreamIndex):
 			changes = append(changes, ShareChange{from[0], -1})
 			from = from[1:]
 		default:

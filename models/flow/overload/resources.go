@@ -125,7 +125,7 @@ func (rs *brokerResources) endPeriod(seconds float64) {
 		done := min(due, r.bucket.MaxAmountIn(seconds))
 		r.bucket.Advance(seconds, done)
 		kind := host.Resource(i % load.ResourcesPerBroker)
-		if kind == host.DiskBusyTime || kind == host.NetworkOut && due-done > rounding.SaturationTolerance*done {
+		if kind == host.DiskBusyTime || (kind == host.NetworkOut && due-done > rounding.SaturationTolerance*done) {
 			r.backlog = due - done
 		} else {
 			r.backlog = 0

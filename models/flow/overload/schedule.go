@@ -163,7 +163,7 @@ func (o *simulator) peakIn(x timespan.Span) (p peak) {
 		r := &o.resources.all[i]
 		if capacity := r.bucket.MaxAmountIn(seconds)/seconds - r.reserved; r.highestLoad > capacity {
 			ratio := r.highestLoad / r.meanLoad
-			p = peak{max(p.ratio, ratio), p.isHidden || ratio > flatPeakRatio && r.meanLoad <= capacity}
+			p = peak{max(p.ratio, ratio), p.isHidden || (ratio > flatPeakRatio && r.meanLoad <= capacity)}
 		}
 	}
 	return p

@@ -40,7 +40,7 @@ func (o *simulator) causeOf(r *brokerResource, now sim.Time) *breakdown.Cause {
 		return nil
 	}
 	u := &r.usage
-	if now >= u.validUntil || now > u.checkedAt && u.shiftSinceCount() > maxShiftOfUse {
+	if now >= u.validUntil || (now > u.checkedAt && u.shiftSinceCount() > maxShiftOfUse) {
 		u.cause = breakdown.CauseAt(r.event, wait.Path{Broker: o.stage.BrokerNumber(r.broker), Users: o.usersOf(r)})
 		u.validUntil = now.Add(o.stage.Spec.Duration / userUpdatesPerRun)
 		total := u.total()

@@ -48,7 +48,7 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 	}
 	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
 	isTuned := p.Config.Acks == scenario.AcksNone || maxBatchBytes(p) < defaultBatchSize
-	return p.Instances > 1 && isLimitedByRequests(spec, p, degradation.MinPlacedUtilization) || isTuned && isLimitedByRequests(spec, p, 1)
+	return (p.Instances > 1 && isLimitedByRequests(spec, p, degradation.MinPlacedUtilization)) || (isTuned && isLimitedByRequests(spec, p, 1))
 }
 
 // maxBatchBytes returns the size of a producer's full batches.

@@ -45,7 +45,7 @@ type clusterOutage struct {
 func (st *Stage) relayOutboxes() {
 	for i := range st.Spec.Producers {
 		r := relay{Stage: st, index: i, spec: &st.Spec.Producers[i]}
-		if !r.spec.HasOutbox || len(st.Faults.CrashesOf(i)) == 0 && !st.Spec.CanChangeCluster(r.spec) {
+		if !r.spec.HasOutbox || (len(st.Faults.CrashesOf(i)) == 0 && !st.Spec.CanChangeCluster(r.spec)) {
 			continue
 		}
 		r.streams = recordstream.Indexes(st.Streams, func(s *recordstream.Stream) bool { return s.IsWrittenBy(i) })

@@ -139,6 +139,6 @@ func HasOversizedRecordsThatFailOthers(p *setup.Scenario) bool {
 		x := &p.Spec.Producers[s.ProducerIndex]
 		byClient, total := OversizedFractions(x, x.RecordSize, &p.Spec.Topics[s.TopicIndex])
 		return s.ForwardingGroupIndex == setup.NoIndex && total < 1 &&
-			(total > byClient && !clientrules.ProducerOf(x.Client).SplitsLargeBatches && x.Config.Library.BatchRecords != 1 || total > 0 && x.Config.Transactional)
+			((total > byClient && !clientrules.ProducerOf(x.Client).SplitsLargeBatches && x.Config.Library.BatchRecords != 1) || (total > 0 && x.Config.Transactional))
 	})
 }

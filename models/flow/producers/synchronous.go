@@ -254,7 +254,7 @@ func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration
 	if isStalled {
 		length = min(length, max(duration/sendqueue.MaxSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
-	if isStalled || len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
+	if isStalled || (len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0) {
 		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
 	}
 	return max(length, shortestSynchronousStep)

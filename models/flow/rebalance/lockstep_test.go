@@ -38,7 +38,7 @@ func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 					total++
 					// The two groups may have been suspended at different heartbeats, so times can
 					// differ by one heartbeat interval.
-					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.IsAssignment != want.IsAssignment || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt) {
+					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.IsAssignment != want.IsAssignment || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || (want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt)) {
 						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself", i, len(individual), got, want)
 					}
 				}

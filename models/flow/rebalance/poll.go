@@ -10,7 +10,7 @@ import (
 // max.poll.interval.ms, or 0 if it polls in time. Repeating a call has no effect.
 func (g *Group) StartProcessing(i int32, missesPollAt sim.Time) {
 	m := &g.Members[i]
-	if !m.Up || m.isProcessing && m.missesPollAt == missesPollAt {
+	if !m.Up || (m.isProcessing && m.missesPollAt == missesPollAt) {
 		return
 	}
 	if missesPollAt != 0 {
@@ -85,7 +85,7 @@ func (g *Group) IsStable(i int32) bool {
 // overdue, and has not been assigned a partition since.
 func (g *Group) HasExceededPollInterval(i int32) bool {
 	m := &g.Members[i]
-	return m.stateMachine.HasExceededPollInterval() || !m.isSilent() && m.missesPollAt != 0 && m.missesPollAt <= g.now()
+	return m.stateMachine.HasExceededPollInterval() || (!m.isSilent() && m.missesPollAt != 0 && m.missesPollAt <= g.now())
 }
 
 // HasMissedRebalance reports whether the coordinator has removed a member because its rebalance timeout expired, and

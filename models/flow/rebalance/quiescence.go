@@ -19,7 +19,7 @@ func (g *Group) isQuiescent(ignoresEvicted bool) bool {
 	live := 0
 	for _, i := range g.individuallySimulatedMembers {
 		m := &g.Members[i]
-		if m.isSilent() || ignoresEvicted && m.isProcessing && !g.coordinator.HasMember(m.stateMachine.Key()) {
+		if m.isSilent() || (ignoresEvicted && m.isProcessing && !g.coordinator.HasMember(m.stateMachine.Key())) {
 			continue
 		}
 		live++

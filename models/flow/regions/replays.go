@@ -86,8 +86,8 @@ func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, unt
 	mirrors := st.Spec.TopicsReachedFrom(s.TopicIndex)
 	for i := range st.Streams {
 		to := &st.Streams[i]
-		replaces := successor != nil && to.ForwardingGroupIndex == successor.Index ||
-			to.TopicIndex != s.TopicIndex && slices.Contains(mirrors, to.TopicIndex)
+		replaces := (successor != nil && to.ForwardingGroupIndex == successor.Index) ||
+			(to.TopicIndex != s.TopicIndex && slices.Contains(mirrors, to.TopicIndex))
 		if replaces && st.OriginalStreamOf(to) == r.To && st.isForwardedTo(to, r.At, until) {
 			return true
 		}
@@ -100,7 +100,7 @@ func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, unt
 func (st *Stage) isForwardedTo(s *recordstream.Stream, sentAt, until sim.Time) bool {
 	for ; s.ForwardingGroupIndex != setup.NoIndex; s = &st.Streams[s.SourceStreamIndex] {
 		x := st.StandbyGroups.WithIndex(s.ForwardingGroupIndex)
-		if x != nil && sim.Time(x.ResumeAt) >= until || !st.Consumers.Outcome(s.ForwardingGroupIndex).ReadsRecordsOf(sentAt) {
+		if (x != nil && sim.Time(x.ResumeAt) >= until) || !st.Consumers.Outcome(s.ForwardingGroupIndex).ReadsRecordsOf(sentAt) {
 			return false
 		}
 	}

@@ -19,8 +19,8 @@ func (st *Stage) measureTimesInFlight() (err error) {
 	st.timeInFlight = make([]time.Duration, len(st.Spec.Groups))
 	for i := 0; err == nil && i < len(st.Spec.Groups); i++ {
 		g := &st.Spec.Groups[i]
-		if hasFailover && (g.Forward != nil || st.StandbyGroups.Replacing(i) != nil) ||
-			st.hasUnsampledLatency(g) && (st.Faults.IsClusterDestroyed(g.Cluster, last) || len(st.Faults.WipeTimes(g.Cluster)) > 0) {
+		if (hasFailover && (g.Forward != nil || st.StandbyGroups.Replacing(i) != nil)) ||
+			(st.hasUnsampledLatency(g) && (st.Faults.IsClusterDestroyed(g.Cluster, last) || len(st.Faults.WipeTimes(g.Cluster)) > 0)) {
 			st.timeInFlight[i], err = st.Latency.MeanHealthyLatency(i)
 		}
 	}
@@ -69,7 +69,7 @@ func (st *Stage) recordsLeftInFlight(x *scenario.StandbyGroup, s *recordstream.S
 // incident have no links, and are done with a record before its copy is written. With a single cluster, the records
 // that a group holds remain in flight.
 func (st *Stage) hasUnsampledLatency(g *scenario.Group) bool {
-	return st.Spec.CrossesLink(g) || len(st.Spec.Clusters) > 1 && g.Forward != nil && !st.Spec.IsMirror(g)
+	return st.Spec.CrossesLink(g) || (len(st.Spec.Clusters) > 1 && g.Forward != nil && !st.Spec.IsMirror(g))
 }
 
 // unsampledRecordsInFlight is recordsInFlight for a group with hasUnsampledLatency, and otherwise 0.
@@ -94,7 +94,7 @@ func (st *Stage) recordsWithoutCopy(stream int, t *takeover) float64 {
 	s := &st.Streams[stream]
 	fewest := math.Inf(1)
 	for g := range st.GroupsConsuming(s.TopicIndex, 0) {
-		if x := st.StandbyGroups.WithIndex(g); !st.ForwardsTo(g, t.cluster) || x != nil && sim.Time(x.ResumeAt) >= t.failedAt {
+		if x := st.StandbyGroups.WithIndex(g); !st.ForwardsTo(g, t.cluster) || (x != nil && sim.Time(x.ResumeAt) >= t.failedAt) {
 			continue
 		}
 		records := st.Consumers.Outcome(g).UnreadAt(t.failedAt, s)

@@ -82,7 +82,7 @@ func (p *Pool) WasOverloaded() bool {
 				shared += o.peakUtilization
 			}
 		}
-		return r.hasTimeouts || shared > 0 && shared+r.peakUtilization > 1
+		return r.hasTimeouts || (shared > 0 && shared+r.peakUtilization > 1)
 	})
 }
 
@@ -124,7 +124,7 @@ func (r *Reader) grantedFraction(b kafka.BrokerID, at sim.Time, readBytes float6
 	if 2*total.reads <= tiered.MaxTimelyReads(r.cluster, readBytes) || total.threadShare < 0.5 { // The queue stays short.
 		return granted
 	}
-	r.hasTimeouts = r.hasTimeouts || total.threadShare > 1 && total.reads > tiered.MaxTimelyReads(r.cluster, readBytes)
+	r.hasTimeouts = r.hasTimeouts || (total.threadShare > 1 && total.reads > tiered.MaxTimelyReads(r.cluster, readBytes))
 	return min(granted, r.usefulFraction(total, readBytes)/total.threadShare)
 }
 

@@ -177,7 +177,7 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 	for _, w := range st.intervals {
 		for k := range series[0].Values {
 			_, now := st.stepBefore(k)
-			if now < w.From || now >= w.To && w.To < loadEnd {
+			if now < w.From || (now >= w.To && w.To < loadEnd) {
 				continue
 			}
 			for i := range st.Streams {

@@ -113,7 +113,7 @@ func (l *Log) DeleteOldSegments(at sim.Time) {
 		isOverSizeLimit := l.config.RetentionBytes != scenario.Unbounded &&
 			l.content.RetainedBytes(end, at) >= float64(l.config.RetentionBytes)
 		isExpired := l.isSegmentExpired(l.start, end, at)
-		if !isOverSizeLimit && !isExpired || l.content.AwaitsUpload(end, at) {
+		if (!isOverSizeLimit && !isExpired) || l.content.AwaitsUpload(end, at) {
 			return
 		}
 		l.start = end

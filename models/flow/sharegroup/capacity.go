@@ -34,7 +34,7 @@ type partitionPlan struct {
 
 // hasFallenBehind reports whether the step's arrivals were not all processed at their first delivery.
 func (x partitionPlan) hasFallenBehind() bool {
-	return x.delivered < x.arrivals-backlog.Epsilon || x.arrivals > 0 && x.deliveriesPerRecord > 1
+	return x.delivered < x.arrivals-backlog.Epsilon || (x.arrivals > 0 && x.deliveriesPerRecord > 1)
 }
 
 // isStalled reports whether records arrive in the step, but none is delivered.

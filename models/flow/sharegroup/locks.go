@@ -44,7 +44,7 @@ func (ls lockList) release(member int32, now sim.Time) (rest, expired lockList) 
 		if l.member == member && !l.isHeld(now) {
 			expired = append(expired, l)
 		}
-		return l.member == member || l.member == noMember && !l.isHeld(now)
+		return l.member == member || (l.member == noMember && !l.isHeld(now))
 	})
 	return rest, expired
 }

@@ -78,7 +78,7 @@ func (s *Group) NextLockExpiry(after sim.Time) sim.Time {
 func (s *Group) holdLocks(member, holder int32, hangs bool) {
 	now := s.core.Now()
 	for _, p := range s.fetchedPartitions(member) {
-		if hangs && s.core.RecordsBetween(now, now.Add(time.Second)) > 0 || s.drawIsProcessing(member, p) ||
+		if (hangs && s.core.RecordsBetween(now, now.Add(time.Second)) > 0) || s.drawIsProcessing(member, p) ||
 			s.drawFetchSuccess(member, p) {
 			s.addLock(holder, p, s.core.OldestRecord(p, now), sim.Never)
 			s.locks[len(s.locks)-1].isStuck = hangs

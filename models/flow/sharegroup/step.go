@@ -38,7 +38,7 @@ func (s *Group) deliver(p int32, next sim.Time) {
 	now := s.core.Now()
 	x := s.core.PartitionState(p)
 	step := &s.capacity.partitions[p]
-	if !x.IsServed || step.isStalled() && !s.core.CanFetch(x.Owner, p, now) {
+	if !x.IsServed || (step.isStalled() && !s.core.CanFetch(x.Owner, p, now)) {
 		return
 	}
 	s.core.Drain(p, next, step.arrivals, step.delivered)

@@ -140,7 +140,7 @@ func (t *instance) flush(x *delayedTransaction, trigger *producers.WriteStall) {
 	x.flushedAt = x.sentAt
 	for _, s := range t.stalls() {
 		isTrigger := trigger != nil && s.HasSameTimesAs(trigger) && s.RecordFraction == trigger.RecordFraction
-		if s.From > x.records.To || s.StallsNewRecordsUntil <= x.stalledAt && !isTrigger {
+		if s.From > x.records.To || (s.StallsNewRecordsUntil <= x.stalledAt && !isTrigger) {
 			continue
 		}
 		exposed := x.records

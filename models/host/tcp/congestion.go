@@ -40,7 +40,7 @@ func (w *congestionWindow) rememberedThreshold() int { return max(w.threshold, w
 
 // noteUse records how much of the window is in use. The segments from first up to next are outstanding.
 func (w *congestionWindow) noteUse(first, next, inFlight int) {
-	if isFull := inFlight >= w.size; first >= w.roundEnd || isFull || !w.wasFull && next-first > w.mostOutstanding {
+	if isFull := inFlight >= w.size; first >= w.roundEnd || isFull || (!w.wasFull && next-first > w.mostOutstanding) {
 		w.roundEnd = next
 		w.mostOutstanding = next - first
 		w.wasFull = isFull

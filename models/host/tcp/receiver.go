@@ -83,7 +83,7 @@ func (e *endpoint) needsImmediateAck(bytes int64, hadGap bool) bool {
 		e.quickAcks--
 		return true
 	case bytes > 0:
-		return hadGap || e.unackedBytes > SegmentBytes || bytes < SegmentBytes && !e.isInteractive
+		return hadGap || e.unackedBytes > SegmentBytes || (bytes < SegmentBytes && !e.isInteractive)
 	case e.acksOfGap < duplicateThreshold:
 		e.acksOfGap++
 		return true

@@ -141,7 +141,7 @@ func (e *endpoint) onTimeout() {
 			e.setState(x, lost)
 		}
 	}
-	if e.phase == noRecovery || e.phase == timeoutRecovery && !e.isBackedOff {
+	if e.phase == noRecovery || (e.phase == timeoutRecovery && !e.isBackedOff) {
 		e.beginRecovery()
 	}
 	e.mayBeSpurious = e.phase == noRecovery || e.isBackedOff
@@ -227,7 +227,7 @@ func (e *endpoint) maybeEndRecovery(a *acknowledgement, outcome ackOutcome) {
 	isComplete := e.first >= e.recoveryEnd
 	wasNeedless := outcome.hasAdvanced && e.firstResentAt != sim.Never && (e.unconfirmedResends <= 0 || a.echo < e.firstResentAt)
 	switch {
-	case e.phase == timeoutRecovery && (wasNeedless || e.mayBeSpurious && outcome.hasOriginalAcked), isComplete && wasNeedless:
+	case e.phase == timeoutRecovery && (wasNeedless || (e.mayBeSpurious && outcome.hasOriginalAcked)), isComplete && wasNeedless:
 		e.window.undoReduction()
 		for i := range e.segments {
 			if x := &e.segments[i]; x.state == lost {

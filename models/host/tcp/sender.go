@@ -155,7 +155,7 @@ func (e *endpoint) onAcknowledgement(a *acknowledgement) {
 	outcome := e.markDelivered(a)
 	e.endProbe(a, outcome)
 	newlyLost := e.updateRecovery(a, outcome)
-	if outcome.hasAdvanced && e.timer != reorderTimer || len(e.segments) == 0 {
+	if (outcome.hasAdvanced && e.timer != reorderTimer) || len(e.segments) == 0 {
 		if !e.scheduleProbe(e.rtt.timeout) {
 			e.restartRetransmitTimer()
 		}
@@ -179,7 +179,7 @@ func (e *endpoint) markDelivered(a *acknowledgement) (outcome ackOutcome) {
 	coversResent := false
 	for number := e.first; number < a.highest; number++ {
 		x := e.segment(number)
-		coversResent = coversResent || x.wasResent && number < a.expected
+		coversResent = coversResent || (x.wasResent && number < a.expected)
 		if x.state == sacked || x.arrivalOrder == 0 || x.arrivalOrder > a.arrivals {
 			continue
 		}

@@ -246,7 +246,7 @@ func (f *controllerFuzzer) replayChanges(out []kafka.MetadataChange) {
 				f.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
 			}
 			bumped := next.LeaderEpoch == old.LeaderEpoch+1
-			if bumped != (next.Leader != old.Leader) || !bumped && next.LeaderEpoch != old.LeaderEpoch {
+			if bumped != (next.Leader != old.Leader) || (!bumped && next.LeaderEpoch != old.LeaderEpoch) {
 				f.t.Fatalf("leader %d in epoch %d after %d in %d", next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
 			}
 			elected := next.Leader != old.Leader && next.Leader != kafka.NoReplica

@@ -190,7 +190,7 @@ func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCau
 	_, hadLeader := q.ActiveController()
 	hadLeader = hadLeader || q.pendingLeaderIndex >= 0
 	q.voters[i].isUp = false
-	if i == q.leaderIndex || !q.hasMajority() && q.leaderResignsAt == sim.Never {
+	if i == q.leaderIndex || (!q.hasMajority() && q.leaderResignsAt == sim.Never) {
 		q.leaderResignsAt = now.Add(q.config.FetchTimeout*3/2 - q.timeSinceLastFetch(draws))
 	}
 	if i == q.leaderIndex {
@@ -245,7 +245,7 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 	switch {
 	case q.config.LacksPreVote && hasActiveController && now >= q.voters[i].campaignsAt:
 		return q.deposeLeader(now, i, draws)
-	case hadMajority && i != q.leaderIndex || !q.hasMajority():
+	case (hadMajority && i != q.leaderIndex) || !q.hasMajority():
 		return QuorumEffect{Change: QuorumUnchanged}
 	case inTime:
 		q.leaderResignsAt = sim.Never

@@ -22,7 +22,7 @@ func TestShareAssignorGivesEveryMemberWorkAndIsSticky(t *testing.T) {
 				}
 			}
 			for p, count := range sharers { // As in Kafka, a place stays empty if the members with room already have the partition.
-				if count == 0 || count > sharing || n%partitions == 0 && count != sharing {
+				if count == 0 || count > sharing || (n%partitions == 0 && count != sharing) {
 					t.Fatalf("%d members, %d partitions: partition %d has %d members, want %d", n, partitions, p, count, sharing)
 				}
 			}

@@ -153,7 +153,7 @@ func (s *stickyAssignment) assignRemainingPartitions(cooperative bool) {
 			}
 		}
 		previous := s.previousOwnerByPartition[p] // It is over its quota, and must revoke the partition first.
-		moves := previous != NoOwner && previous != member || s.hasMultipleClaimants[p]
+		moves := (previous != NoOwner && previous != member) || s.hasMultipleClaimants[p]
 		if cooperative && moves {
 			continue
 		}

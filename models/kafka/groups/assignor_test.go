@@ -210,7 +210,7 @@ func TestStickyAssignorBalancesAndWithholdsMovingPartitions(t *testing.T) {
 		for p := range first {
 			before := ownerOf(members, int32(p))
 			moves := before != groups.NoOwner && before != owners[p]
-			if moves != (first[p] == groups.NoOwner) || !moves && first[p] != owners[p] {
+			if moves != (first[p] == groups.NoOwner) || (!moves && first[p] != owners[p]) {
 				t.Fatalf("partition %d of %v: had %d, gets %d, first round %d", p, members, before, owners[p], first[p])
 			}
 		}

@@ -68,7 +68,7 @@ func newOwnerTable(topics []PartitionCount) []MemberKey {
 // isReconciledTo reports whether the member has reached its target assignment for epoch
 // (ModernGroupMember.isReconciledTo). A static member that left temporarily counts as reconciled.
 func (m *consumerGroupMember) isReconciledTo(epoch Generation) bool {
-	return m.epoch == epoch && !m.hasUnreleasedPartitions && len(m.partitionsPendingRevocation) == 0 || m.leftTemporarily
+	return (m.epoch == epoch && !m.hasUnreleasedPartitions && len(m.partitionsPendingRevocation) == 0) || m.leftTemporarily
 }
 
 func (s *consumerGroupState) memberIndex(key MemberKey) int {
@@ -228,7 +228,7 @@ func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err 
 // partitions that are still assigned to it.
 func (m *consumerGroupMember) validateEpoch(r GroupRequest) GroupError {
 	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil && len(partitionDifference(r.Subscription.OwnedPartitions, m.assignedPartitions)) == 0
-	if r.Generation == m.epoch || r.Generation < m.epoch && missedEpochBump {
+	if r.Generation == m.epoch || (r.Generation < m.epoch && missedEpochBump) {
 		return NoGroupError
 	}
 	return FencedMemberEpoch

@@ -136,7 +136,7 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 		response.Response.GroupAssignment = &GroupAssignment{Members: []MemberKey{m.key}, partitionsByMember: newPartitionLists(m.assignedPartitions)}
 	case r.Kind == SyncGroup:
 		response.Response.Error = RebalanceInProgress
-	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m):
+	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || (m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m)):
 		response.Response.Error = RebalanceInProgress
 		if m.rebalanceDeadline.expiresAt == sim.Never {
 			out = m.startRebalanceTimeout(now, out) // The member must send its JoinGroup before the rebalance timeout expires.

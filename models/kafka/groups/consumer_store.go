@@ -58,7 +58,7 @@ func (s *consumerGroupState) applyRecord(r *consumerGroupRecord) {
 	s.targetComputedAt = r.targetComputedAt
 	if r.isTombstone || r.member.isStatic { // Remove the stored member if it was deleted, or if a static member of the same instance replaces it.
 		s.members = slices.DeleteFunc(s.members, func(m consumerGroupMember) bool {
-			return m.key == r.member.key || m.isStatic && m.key.Member == r.member.key.Member
+			return m.key == r.member.key || (m.isStatic && m.key.Member == r.member.key.Member)
 		})
 	}
 	if !r.isTombstone {

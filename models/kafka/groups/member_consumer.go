@@ -93,7 +93,7 @@ func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
 // report the owned partitions, or because the interval has elapsed.
 func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
 	isJoining := m.generation == NoGeneration
-	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.nextRetryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now {
+	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.nextRetryAt || (isJoining && !m.rejoinNeeded) || (!isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now) {
 		return out
 	}
 	request := m.newRequest(GroupHeartbeat)

@@ -262,7 +262,7 @@ func (m *Member) NextRequestAttempt() (at sim.Time, failures int) {
 	if m.isHeartbeating() {
 		at = min(m.nextHeartbeatAt, m.earlyHeartbeatAt)
 	}
-	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0) {
+	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || (m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0)) {
 		at = min(at, m.nextRetryAt)
 	}
 	return at, m.retryCount

@@ -14,7 +14,7 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.isInsidePoll = true
 	m.awaitsPoll = false
 	m.pollDeadline = sim.Never
-	m.rejoinNeeded = m.rejoinNeeded || m.cfg.usesConsumerProtocol() && m.generation == NoGeneration
+	m.rejoinNeeded = m.rejoinNeeded || (m.cfg.usesConsumerProtocol() && m.generation == NoGeneration)
 	if !m.hasCoordinator {
 		out = m.findCoordinator(out)
 	}
@@ -204,7 +204,7 @@ func (m *Member) CommitRequest() (GroupRequest, GroupError) {
 	switch {
 	case m.state == MemberJoining || m.state == MemberSyncing:
 		return GroupRequest{}, RebalanceInProgress
-	case m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining:
+	case m.generation == NoGeneration || (m.state != MemberStable && m.state != MemberRejoining):
 		return GroupRequest{}, UnknownMemberID
 	default:
 		return m.newRequest(OffsetCommit), NoGroupError

@@ -22,7 +22,7 @@ func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
 // while a revocation is in progress. A Java client also needs its application to be inside poll.
 func (m *Member) canRebalance() bool {
 	return m.isRunning() && m.pendingRevocation == noRevocation &&
-		(m.cfg.rules.RunsInBackground || m.isInsidePoll || m.cfg.rules.RebalancesInBackground && !m.awaitsPoll)
+		(m.cfg.rules.RunsInBackground || m.isInsidePoll || (m.cfg.rules.RebalancesInBackground && !m.awaitsPoll))
 }
 
 // advanceRebalance takes the next step of closing, rejoining or applying an assignment
@@ -73,7 +73,7 @@ func (m *Member) prepareJoin(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration {
 		return m.losePartitions(out)
 	}
-	if len(m.ownedPartitions) == 0 || m.cfg.rules.CommitsOnlyOnRevoke && m.cfg.isCooperative() { // librdkafka commits only when it revokes.
+	if len(m.ownedPartitions) == 0 || (m.cfg.rules.CommitsOnlyOnRevoke && m.cfg.isCooperative()) { // librdkafka commits only when it revokes.
 		return out
 	}
 	m.state = MemberRejoining
@@ -267,7 +267,7 @@ func (m *Member) beginClose(now sim.Time, out []MemberEffect) []MemberEffect {
 // leaveGroup ends the membership. Static members and Kafka Streams members send no LeaveGroup, so they
 // stay in the group until their session expires.
 func (m *Member) leaveGroup(out []MemberEffect) []MemberEffect {
-	if m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining {
+	if m.generation == NoGeneration || (m.state != MemberStable && m.state != MemberRejoining) {
 		out = m.losePartitions(out)
 	} else {
 		out = m.revokeAllPartitions(out)
@@ -289,7 +289,7 @@ func (m *Member) sendLeave(out []MemberEffect) []MemberEffect {
 		}
 		return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})
 	}
-	if m.cfg.IsStatic || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || m.state == MemberUnjoined && !m.cfg.rules.RunsInBackground {
+	if m.cfg.IsStatic || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || (m.state == MemberUnjoined && !m.cfg.rules.RunsInBackground) {
 		return out
 	}
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})

@@ -59,7 +59,7 @@ type eventHeap []simEvent
 
 func (e eventHeap) Len() int { return len(e) }
 func (e eventHeap) Less(i, j int) bool {
-	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].sequence < e[j].sequence
+	return e[i].at < e[j].at || (e[i].at == e[j].at && e[i].sequence < e[j].sequence)
 }
 func (e eventHeap) Swap(i, j int) { e[i], e[j] = e[j], e[i] }
 func (e *eventHeap) Push(x any)   { *e = append(*e, x.(simEvent)) }

@@ -126,7 +126,7 @@ func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Eff
 		q := &p.acc.partitions[partition]
 		head := q.queue.head
 		if q.muted || q.awaitingMetadata || p.acc.batches[head].retryAt > now || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) ||
-			p.rules.OnePartitionPerRequest && !p.acc.readyPartitions.has(partition) {
+			(p.rules.OnePartitionPerRequest && !p.acc.readyPartitions.has(partition)) {
 			continue
 		}
 		out = p.endRun(now, head, out)
@@ -143,7 +143,7 @@ func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Eff
 			break
 		}
 	}
-	p.acc.mayAdmitRecords = p.acc.mayAdmitRecords || p.rules.GrowsOneBatch && d.count > 0
+	p.acc.mayAdmitRecords = p.acc.mayAdmitRecords || (p.rules.GrowsOneBatch && d.count > 0)
 	return d, out
 }
 

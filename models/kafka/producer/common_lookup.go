@@ -116,7 +116,7 @@ func (p *Producer) endLookup(now sim.Time, isRejected bool, out []Effect) []Effe
 	p.sends.awaitingLookup = p.sends.awaitingLookup[:0]
 	for partition := range int32(p.knownPartitionCount) {
 		q := &p.acc.partitions[partition]
-		if hasGivenUp && q.queue.head != NoBatch && (q.leader == kafka.NoBroker || isRejected && q.awaitingMetadata) {
+		if hasGivenUp && q.queue.head != NoBatch && (q.leader == kafka.NoBroker || (isRejected && q.awaitingMetadata)) {
 			out = p.giveUpPartition(now, q, out)
 		}
 		head := q.queue.head

@@ -210,7 +210,7 @@ func (p *Producer) backOffConnection(now sim.Time, id kafka.BrokerID) {
 // because its process died. All requests in flight on the connection fail.
 func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	if p.crashed || b.state != connectionOpen && b.inFlightRequestCount == 0 {
+	if p.crashed || (b.state != connectionOpen && b.inFlightRequestCount == 0) {
 		return out
 	}
 	p.acc.recycleBatches()

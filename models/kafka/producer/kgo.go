@@ -32,7 +32,7 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition 
 	// Skip the partition while it waits for metadata. Also skip it if it has a request in flight,
 	// unless that request went to this broker and the last response was a success. The reason is
 	// that a broker accepts any sequence number from an unknown producer (franz-go #223).
-	if q.awaitingMetadata || q.inFlightRequestCount > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
+	if q.awaitingMetadata || (q.inFlightRequestCount > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded)) {
 		return out
 	}
 	out = p.endRun(now, head, out)
@@ -169,7 +169,7 @@ func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first 
 		i++
 	}
 	p.acc.clearInFlight(now, first)
-	if (b.needsBackoff || b.gotStaleLeaderHint && !b.needsMetadata) && b.backoffUntil <= now {
+	if (b.needsBackoff || (b.gotStaleLeaderHint && !b.needsMetadata)) && b.backoffUntil <= now {
 		p.backOffKgo(now, broker)
 	}
 	return out

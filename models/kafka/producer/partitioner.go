@@ -55,7 +55,7 @@ func (p *partitionPicker) stickyPartitionJava() int32 {
 func (p *partitionPicker) updateStickyPartition(appended unit.Bytes, complete bool) bool {
 	p.stickyPartition.producedBytes += appended
 	size := p.config.BatchSize
-	if p.stickyPartition.producedBytes >= size && complete || p.stickyPartition.producedBytes >= 2*size {
+	if (p.stickyPartition.producedBytes >= size && complete) || p.stickyPartition.producedBytes >= 2*size {
 		*p.stickyPartition = stickyPartition{partition: p.pickPartitionJava()}
 		return true
 	}
@@ -85,7 +85,7 @@ func (p *partitionPicker) pickPartitionJava() int32 {
 	}
 	drawn := p.rng.IntN(total)
 	for partition := range p.knownPartitionCount {
-		if p.preferenceRank(int32(partition)) != best || adaptive && p.exceedsAvailabilityTimeout(int32(partition)) {
+		if p.preferenceRank(int32(partition)) != best || (adaptive && p.exceedsAvailabilityTimeout(int32(partition))) {
 			continue
 		}
 		weight := 1
@@ -131,7 +131,7 @@ func (p *partitionPicker) pickAmongAllPartitions(adaptive bool) int32 {
 // partitioner.availability.timeout.ms.
 func (p *partitionPicker) queueStats(rank int, adaptive bool) (count, longest, queued int) {
 	for partition := range p.knownPartitionCount {
-		if p.preferenceRank(int32(partition)) != rank || adaptive && p.exceedsAvailabilityTimeout(int32(partition)) {
+		if p.preferenceRank(int32(partition)) != rank || (adaptive && p.exceedsAvailabilityTimeout(int32(partition))) {
 			continue
 		}
 		count++

@@ -208,7 +208,7 @@ func (p *Producer) runDueActions(now sim.Time, out []Effect) []Effect {
 			out = p.handleLeaderlessBatches(now, out)
 		}
 		out = p.sendReadyBatches(now, out)
-		if !p.acc.mayAdmitRecords || p.waitingRecords.length == 0 && !p.load.isBlocked() {
+		if !p.acc.mayAdmitRecords || (p.waitingRecords.length == 0 && !p.load.isBlocked()) {
 			break
 		}
 	}

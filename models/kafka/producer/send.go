@@ -71,7 +71,7 @@ func (p *Producer) drainBatchesJava(now sim.Time, id kafka.BrokerID, out []Effec
 			continue
 		}
 		out = p.endRun(now, head, out)
-		if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) {
+		if (d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize) || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) {
 			b.nextDrainPartition = partition
 			return d, out
 		}

@@ -28,7 +28,7 @@ func (s *sequenceTracker) shouldStopDrain(a *accumulator, q *producerPartition, 
 	if b.flags&batchHasSequence == 0 {
 		// A new batch waits until the batches of an older producer epoch have completed, and until
 		// it is known whether the broker appended any expired batches.
-		return first != NoBatch && q.producerEpoch != s.epoch || q.unresolvedSequence >= 0
+		return (first != NoBatch && q.producerEpoch != s.epoch) || q.unresolvedSequence >= 0
 	}
 	// Retries are sent one at a time, starting with the oldest unacknowledged batch.
 	return first != NoBatch && b.BaseSequence != a.batches[first].BaseSequence

@@ -41,7 +41,7 @@ func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 			return Limit{b.failure.limit.Name, "The search stopped before it found the connection or thread that is responsible."}, err
 		}
 		// A resource may saturate before the gain is reached, which also shows that the limit is gone.
-		if o.hasPassed() || o.carried >= minGain*b.passed || o.stage != b.failure.stage && o.carried > b.failed {
+		if o.hasPassed() || o.carried >= minGain*b.passed || (o.stage != b.failure.stage && o.carried > b.failed) {
 			return Limit{e.limit, "No broker is saturated. With " + e.change + ", the simulated throughput is higher." + s.describeBusyBuffers(b.failed)}, nil
 		}
 		if o.stage == noStage {

@@ -37,7 +37,7 @@ func (s *Search) priceOf(c, after *Cluster) Price {
 		return 0
 	}
 	isTooSmallToday := slices.ContainsFunc(s.today.Limits, func(l plan.Limit) bool { return l.IsExceededAt(1) && s.today.isRaisedByBrokers(&l) })
-	if after == s.today && (c.IsNew() || isTooSmallToday && s.Traffic.For > 0) || !c.Catalogue.Quotas(c.Hardware()).CanRemoveBrokers {
+	if (after == s.today && (c.IsNew() || (isTooSmallToday && s.Traffic.For > 0))) || !c.Catalogue.Quotas(c.Hardware()).CanRemoveBrokers {
 		after = c
 	}
 	added := 0

@@ -421,7 +421,7 @@ func (f *Fault) AffectsLink(a, b int32) bool {
 		_, found := slices.BinarySearch(f.NodesBySide[side], node)
 		return found
 	}
-	return has(0, a) && has(1, b) || has(0, b) && has(1, a)
+	return (has(0, a) && has(1, b)) || (has(0, b) && has(1, a))
 }
 
 // A ProcessEvent records a lifecycle change of a broker, controller or client process.

@@ -89,7 +89,7 @@ func (t *Track) UnmarshalJSON(text []byte) error {
 	}
 	*t = nil
 	for i := 0; i < len(flat); i += 2 {
-		if i+1 == len(flat) || i > 0 && flat[i] <= flat[i-2] {
+		if i+1 == len(flat) || (i > 0 && flat[i] <= flat[i-2]) {
 			return errors.New("a track of the replay must list pairs of a time and a value, in chronological order")
 		}
 		*t = append(*t, Point{Millis(flat[i]), flat[i+1]})

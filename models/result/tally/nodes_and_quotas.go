@@ -43,7 +43,7 @@ func (c *Counts) addQuotaMetrics(l *metricValueList) {
 	}
 	for i := range c.Groups {
 		g := &c.Spec.Groups[i]
-		if g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
+		if g.Config.Quota.LimitsConsumers() || (g.Writer != nil && g.Writer.Config.Quota.LimitsProducers()) {
 			add(metricname.OfGroup(g.Name), c.Groups[i].ThrottledTime)
 		}
 	}

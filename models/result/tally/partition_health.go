@@ -27,6 +27,6 @@ func (p *PartitionState) Health() PartitionHealth {
 		Leaderless: !p.HasLeader, UnderReplicated: p.ISRSize < p.ReplicaCount-p.AddingReplicaCount,
 		UnderMinISR: p.ISRSize < scenario.EffectiveMinISR(p.MinISR, p.ReplicaCount),
 	}
-	h.Unavailable = h.Leaderless || !p.IsLeaderResponsive || p.UsesAcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower)
+	h.Unavailable = h.Leaderless || !p.IsLeaderResponsive || (p.UsesAcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower))
 	return h
 }

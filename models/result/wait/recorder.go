@@ -159,7 +159,7 @@ func (r *Recorder) nearestBucket(seconds float64) *bucket {
 	var nearest uint64
 	found := false
 	for key := range r.buckets { // order: ties go to the larger key.
-		if !found || distance(key) < distance(nearest) || distance(key) == distance(nearest) && key > nearest {
+		if !found || distance(key) < distance(nearest) || (distance(key) == distance(nearest) && key > nearest) {
 			nearest = key
 			found = true
 		}

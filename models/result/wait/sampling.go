@@ -60,7 +60,7 @@ func (r *Recorder) KeepsOrigin(o *Observation) bool {
 		return false
 	}
 	b := r.buckets[BucketOf(seconds)]
-	return b == nil || !b.hasOriginOf(o) && b.votes < o.Weight
+	return b == nil || (!b.hasOriginOf(o) && b.votes < o.Weight)
 }
 
 // Observations returns the distribution as one observation for each bucket, in ascending order. Each has the

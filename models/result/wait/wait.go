@@ -161,7 +161,7 @@ func RankUsers(resource Reason, amounts []User) (users []User) {
 	}
 	sums := []User{{Resource: resource, Kind: ProducerTraffic}, {Resource: resource, Kind: GroupTraffic}}
 	for _, u := range amounts {
-		if u.Share > 0 && (u.Share >= MinUserShare*total || u.Share == largest && len(users) == 0) {
+		if u.Share > 0 && (u.Share >= MinUserShare*total || (u.Share == largest && len(users) == 0)) {
 			u.Resource = resource
 			u.Share = u.Share / total
 			users = append(users, u)

@@ -66,7 +66,7 @@ func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 	from := ds.now
 	loadEnds := sim.Time(ds.spec.Duration)
 	last := sim.Time(ds.spec.Duration + ds.spec.Drain)
-	for ds.now < loadEnds || ds.now < last && !cs.testbed.serviceRun.IsIdle() {
+	for ds.now < loadEnds || (ds.now < last && !cs.testbed.serviceRun.IsIdle()) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}

@@ -143,7 +143,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	out.threadSecondsPerArrival = make([]float64, len(tb.busyThreadSeconds))
 	queued := make([]int, len(tb.consecutiveQueuedTicksByInstance))
 	ticks := 0
-	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor; ticks++ {
+	for ; ticks < minTicksToDetectBacklog || (ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor); ticks++ {
 		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
 		}
@@ -173,7 +173,7 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 			calls += n * m.callsPerArrival[caller][i]
 		}
 		share := tb.publishedRecordsByService[i] / max(1, calls)
-		if calls == 0 || share > 0.99 && share < 1.01 { // Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
+		if calls == 0 || (share > 0.99 && share < 1.01) { // Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
 			share = 1
 		}
 		out.threadSecondsPerArrival[i] /= max(1, arrivals)

@@ -231,7 +231,7 @@ func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) int3
 	}
 	after += throttled + added
 	failed := tb.publishLimits[p.ServiceIndex].FailedFraction
-	if !succeeded || !isAccepted || failed > 0 && tb.random.Float64() < failed {
+	if !succeeded || !isAccepted || (failed > 0 && tb.random.Float64() < failed) {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 	} else {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 1, p.CompletionTicket)

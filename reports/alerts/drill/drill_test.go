@@ -76,7 +76,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	for _, f := range q.Failures {
 		isExplained := slices.ContainsFunc(q.Limitations, func(sentence string) bool { return strings.Contains(sentence, f.Name) })
 		brief := slices.ContainsFunc(d.failures, func(x *failure) bool { return x.name == f.Name && !x.isPermanent })
-		if f.IsSignificant && f.DetectedInTime == isExplained || !brief && !f.DetectedInTime {
+		if (f.IsSignificant && f.DetectedInTime == isExplained) || (!brief && !f.DetectedInTime) {
 			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.DetectedInTime, isExplained)
 		}
 	}

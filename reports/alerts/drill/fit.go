@@ -106,7 +106,7 @@ func (d *Drill) fitRules(all []*fittedRule) {
 		for n, f := range d.failures {
 			for run := range f.scrapedRuns {
 				s := (failureRun{n, run})
-				if f.expectedAlertName == x.name || f.isSignificant() && f.expectedAlertName == "" && !detected[s] {
+				if f.expectedAlertName == x.name || (f.isSignificant() && f.expectedAlertName == "" && !detected[s]) {
 					targets = append(targets, s)
 				}
 			}
@@ -114,7 +114,7 @@ func (d *Drill) fitRules(all []*fittedRule) {
 		x.chooseForDurationAndThreshold(targets, int(d.DetectionDeadline/d.faultFreeSpec.Scrape.EffectiveInterval())-1)
 		for n, f := range d.failures {
 			for run := range f.scrapedRuns {
-				detected[failureRun{n, run}] = detected[failureRun{n, run}] || x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold
+				detected[failureRun{n, run}] = detected[failureRun{n, run}] || (x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold)
 			}
 		}
 	}
@@ -159,12 +159,12 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 	mostDetected := -1
 	bestGap := 0.0
 	for forScrapes := range x.peaksByHealthyDay[0] {
-		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) || forScrapes >= max(deadlineScrapes, 1) && len(best) > 0 {
+		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) || (forScrapes >= max(deadlineScrapes, 1) && len(best) > 0) {
 			continue
 		}
 		detected, gap := x.countDetectedFailureRuns(targets, forScrapes)
 		gap = min(gap, sufficientPeakToThresholdRatio)
-		if detected > mostDetected || detected == mostDetected && gap > bestGap {
+		if detected > mostDetected || (detected == mostDetected && gap > bestGap) {
 			best = nil
 			mostDetected = detected
 			bestGap = gap

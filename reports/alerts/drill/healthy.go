@@ -99,7 +99,7 @@ func (d *Drill) recordRatesOverDay(c *scenario.RateCurve) []unit.Rate {
 	for i := range levels {
 		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadChangeInterval))
 	}
-	if d.modelName == modelname.Flow && (d.faultFreeSpec.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
+	if d.modelName == modelname.Flow && (d.faultFreeSpec.Duration >= 6*time.Hour || (c.Shape == scenario.DiurnalRate && c.Period >= time.Hour)) {
 		return levels
 	}
 	level := curve.Rate(0)

@@ -90,7 +90,7 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 			detection.TimeToFire = named[at].After
 			result.KeepEarliestTimes(first, named[at].Times)
 		}
-		if detection.FiredRunCount > best.FiredRunCount || detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50 {
+		if detection.FiredRunCount > best.FiredRunCount || (detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50) {
 			best = detection
 		}
 		f.DetectionsByRule = append(f.DetectionsByRule, detection)

@@ -96,7 +96,7 @@ func Read(source []byte) (*Baseline, error) {
 	switch {
 	case !hasTopLevelKey(source, "baseline:"):
 		return nil, errors.New("this is not a baseline file; create one under another name with --update-baseline")
-	case err == nil && b.FormatVersion != FormatVersion || b.FormatVersion > FormatVersion:
+	case (err == nil && b.FormatVersion != FormatVersion) || b.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
 	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
 		return nil, errors.New("the file is truncated; restore it from version control, or delete it and recreate it with --update-baseline")
@@ -208,7 +208,7 @@ func isPlainScalar(text string) bool {
 	for i, r := range text {
 		switch {
 		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z':
-		case i > 0 && (r >= '0' && r <= '9' || strings.ContainsRune("-_./", r)):
+		case i > 0 && ((r >= '0' && r <= '9') || strings.ContainsRune("-_./", r)):
 		default:
 			return false
 		}

@@ -159,7 +159,7 @@ func isPreexistingFailure(before []result.ObjectiveResult, now *result.Objective
 		return false
 	}
 	was := before[i].Verdict
-	return was == result.Fail || was != result.Pass && now.Verdict != result.Fail
+	return was == result.Fail || (was != result.Pass && now.Verdict != result.Fail)
 }
 
 // findObjectiveLine returns the number of the line in a scenario's text that contains expression,
@@ -206,7 +206,7 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	comparison, err := compare.Compare(compare.Input{Set: before}, compare.Input{Set: after}, compare.Options{
 		SignificanceLevel: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
 	})
-	if in.ComparisonScope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {
+	if in.ComparisonScope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: "figures were not compared, because the baseline's totals cover other topics"})
 		return nil
 	}

@@ -186,7 +186,7 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 // there. It adds a pair to the link for the original topic and each new topic.
 func (l *scenarioLink) addSplitTopics() {
 	unpaired := l.current.unpairedTopicIndexes()
-	if len(unpaired) == 0 || l.baseline.hasWholeScenarioMatch && l == l.baseline.links[0] { // Nothing is left to pair: either all topics are paired, or the whole-scenario match handled the splits.
+	if len(unpaired) == 0 || (l.baseline.hasWholeScenarioMatch && l == l.baseline.links[0]) { // Nothing is left to pair: either all topics are paired, or the whole-scenario match handled the splits.
 		return
 	}
 	var from, to []int

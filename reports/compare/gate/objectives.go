@@ -103,8 +103,8 @@ func boundImplies(op scenario.ComparisonOp, value float64, otherOp scenario.Comp
 	inclusive := otherOp == scenario.OpLessEqual || otherOp == scenario.OpGreaterEqual
 	switch {
 	case isAlmostEqual(value, other):
-		return op == otherOp || inclusive && op == scenario.OpEqual ||
-			op == scenario.OpLess && otherOp == scenario.OpLessEqual || op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual
+		return op == otherOp || (inclusive && op == scenario.OpEqual) ||
+			(op == scenario.OpLess && otherOp == scenario.OpLessEqual) || (op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual)
 	case value < other:
 		return isUpperBound(otherOp) && (isUpperBound(op) || op == scenario.OpEqual)
 	}
@@ -158,7 +158,7 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 func (c normalizedObjective) isEventAtLeastAsStrictAs(other normalizedObjective) bool {
 	wider := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue)
 	narrower := boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
-	return wider && narrower || wider && isUpperBound(other.Op) || narrower && isLowerBound(other.Op)
+	return (wider && narrower) || (wider && isUpperBound(other.Op)) || (narrower && isLowerBound(other.Op))
 }
 
 // coversLabelsOf reports whether objective c also applies to the topics, clients or alerts that the
@@ -170,7 +170,7 @@ func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 	if c.Alert != nil && !c.Alert.Never { // If an alert must fire, more labels make the objective stricter, because fewer alerts match.
 		return subset(other.labels, c.labels)
 	}
-	wider := c.Alert != nil || c.limitsEveryObservation() || c.metricDefinition.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
+	wider := c.Alert != nil || c.limitsEveryObservation() || (c.metricDefinition.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability)
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
@@ -179,7 +179,7 @@ func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 // for each topic. This is also true of other labels.
 func (c normalizedObjective) limitsEveryObservation() bool {
 	if c.metricDefinition.Kind == scenario.DistributionMetric {
-		return c.aggregateAsQuantile() == 1 && isUpperBound(c.Op) || c.aggregateAsQuantile() == 0 && isLowerBound(c.Op)
+		return (c.aggregateAsQuantile() == 1 && isUpperBound(c.Op)) || (c.aggregateAsQuantile() == 0 && isLowerBound(c.Op))
 	}
 	return c.aggregateAsQuantile() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
@@ -297,7 +297,7 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 				return true
 			}
 		}
-		if at < 0 && (len(names) == 1 || len(names) > 1 && r.limitsEveryObservation()) && !slices.ContainsFunc(names, func(name string) bool {
+		if at < 0 && (len(names) == 1 || (len(names) > 1 && r.limitsEveryObservation())) && !slices.ContainsFunc(names, func(name string) bool {
 			r.labels = append(slices.Clone(required.labels), scenario.Label{Name: kind, Value: name})
 			return !implied(r)
 		}) {

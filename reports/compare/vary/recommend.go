@@ -138,7 +138,7 @@ func (t *Table) chooseRecommendedRow() *int {
 	}
 	best := rows[0]
 	for _, row := range rows[1:] {
-		if d := t.penalty(row) - t.penalty(best); d < 0 || d == 0 && t.isCheaper(row, best) {
+		if d := t.penalty(row) - t.penalty(best); d < 0 || (d == 0 && t.isCheaper(row, best)) {
 			best = row
 		}
 	}

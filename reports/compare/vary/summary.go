@@ -124,7 +124,7 @@ func (r *Row) hasObjectiveVerdict(k int, expression string, verdicts ...result.V
 func (t *Table) summarizeCluster(row int) []SummaryLine {
 	run := &t.Runs[row]
 	hasOnePrice := len(t.rowsWhere(func(i int) bool { return t.differInPrice(i, row) })) == 0
-	if len(run.Spec.Clusters) != 1 || run.MonthlyPriceUSD == 0 || run.Set.Years == nil && hasOnePrice {
+	if len(run.Spec.Clusters) != 1 || run.MonthlyPriceUSD == 0 || (run.Set.Years == nil && hasOnePrice) {
 		return nil
 	}
 	brokers := run.Spec.Clusters[0].Brokers

@@ -125,7 +125,7 @@ func kindEntriesOfMaps(values []string) []string {
 	for _, value := range values {
 		kind := ""
 		for _, e := range yamlMapEntries(value) {
-			if key, text, _ := strings.Cut(e, ":"); key == "kind" || key == "from" && kind == "" {
+			if key, text, _ := strings.Cut(e, ":"); key == "kind" || (key == "from" && kind == "") {
 				kind = strings.TrimSpace(text)
 			}
 		}

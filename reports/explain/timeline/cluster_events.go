@@ -40,7 +40,7 @@ func (tl *builder) addProcessEventSteps(p int32, w timeWindow) {
 	ongoing := tl.ongoingOutageEventIndexes(p, w.from)
 	for i := range tl.ProcessEvents {
 		event := &tl.ProcessEvents[i]
-		if tl.isReplicaOrController(p, event.Node) && (w.contains(event.At) || event.At <= w.from && ongoing[i]) {
+		if tl.isReplicaOrController(p, event.Node) && (w.contains(event.At) || (event.At <= w.from && ongoing[i])) {
 			tl.addBackgroundStep(event.At, "%s", tl.describeProcessEvent(event))
 		}
 	}
@@ -272,7 +272,7 @@ func (tl *builder) faultNeedsTimelineStep(p int32, f *eventlog.Fault) bool {
 	case scenario.AffectsObjectStore:
 		return int(tl.Partitions[p].Topic) < len(tl.Spec.Topics) && tl.Spec.IsEverTiered(int(tl.Partitions[p].Topic))
 	case scenario.AffectsBrokers:
-		return spec.Kind == scenario.RollingRestart && spec.Target.Cluster == tl.clusterIndexOf(p) || !kind.StopsTarget && tl.isReplicaOrController(p, f.Node)
+		return (spec.Kind == scenario.RollingRestart && spec.Target.Cluster == tl.clusterIndexOf(p)) || (!kind.StopsTarget && tl.isReplicaOrController(p, f.Node))
 	case scenario.AffectsControllers, scenario.AffectsClients, scenario.AffectsProducerRouting, scenario.AffectsServices:
 	}
 	return false

@@ -35,7 +35,7 @@ func (tl *builder) findGroupThatMissedRecord(id int32) (group int32, found bool)
 		spec := &tl.Spec.Groups[g]
 		retries := partition.RetrySourceTopic != nil && spec.Name == tl.producerOf(id).Name // true if this is the group's own retry topic, which the group always reads
 		isDone := slices.ContainsFunc(done, func(member int32) bool { return tl.isMemberOf(member, int32(g)) })
-		if retries || tl.matchesGroup(int32(g)) && slices.Contains(spec.Topics, int(partition.Topic)) && !isDone {
+		if retries || (tl.matchesGroup(int32(g)) && slices.Contains(spec.Topics, int(partition.Topic)) && !isDone) {
 			return int32(g), true
 		}
 	}

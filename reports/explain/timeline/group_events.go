@@ -51,8 +51,8 @@ func (tl *builder) addGroupMemberSteps(group int32, w timeWindow) {
 		f := &tl.Faults[i]
 		spec := &tl.Spec.Faults[f.ScenarioFaultIndex]
 		switch {
-		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream &&
-			spec.Kind != scenario.ConsumerHang:
+		case !w.contains(f.At) || !isMember(f.Node) || (spec.Kind != scenario.SlowDownstream &&
+			spec.Kind != scenario.ConsumerHang):
 		case f.IsStart && spec.Kind == scenario.ConsumerHang:
 			tl.addBackgroundStep(f.At, "%s: %s hangs; its client keeps sending heartbeats",
 				tl.faultName(f.ScenarioFaultIndex), tl.NodeName(f.Node))

@@ -125,7 +125,7 @@ func (n *narrator) mergeChanges() (events []playback.Event) {
 // mergeWindow returns the longest time between the changes of one event. Replicas catch up one by one,
 // which takes many minutes in a long run.
 func (n *narrator) mergeWindow(c *change) playback.Millis {
-	if c.text == isrRestored && n.Scene.End >= longRun || c.text == replicasMoved {
+	if (c.text == isrRestored && n.Scene.End >= longRun) || c.text == replicasMoved {
 		return max(1000, n.Scene.End/50)
 	}
 	if c.text == stallBegan || c.text == stallEnded { // A quiet partition stalls only when its next record arrives.

@@ -32,7 +32,7 @@ func (n *narrator) addFaults() {
 			continue
 		}
 		text := result.NewFault(n.Spec, f).Describe()
-		if f.Move != nil && !traits.StopsTarget || f.Kind == scenario.RollingRestart { // These are described as nouns.
+		if (f.Move != nil && !traits.StopsTarget) || f.Kind == scenario.RollingRestart { // These are described as nouns.
 			text += " began"
 		}
 		n.addText(playback.MillisOf(f.At), playback.FaultEvent, format.Capitalize(text)+".")

@@ -17,9 +17,9 @@ func isSensitive(lines []line, i int) bool {
 			`(?i)token|pass\b|pwd|[^a-z]pw\b|auth\b|authorization|[^a-z]pin\b|key["']?\s*[:=]|dsn|jdbc|connection.?string|webhook|[:/][^\s:/@,]+@|PRIVATE KEY|[\w+/]{40}`).MatchString(text)
 	}
 	text := lines[i].text
-	isContinuation := i > 0 && (strings.HasPrefix(strings.TrimSpace(text), "value") || !strings.ContainsAny(text, ":=") && strings.TrimSpace(text) != "" ||
+	isContinuation := i > 0 && (strings.HasPrefix(strings.TrimSpace(text), "value") || (!strings.ContainsAny(text, ":=") && strings.TrimSpace(text) != "") ||
 		strings.HasSuffix(strings.TrimSpace(lines[i-1].text), `\`))
-	return namesSecret(text) || isContinuation && namesSecret(lines[i-1].text)
+	return namesSecret(text) || (isContinuation && namesSecret(lines[i-1].text))
 }
 
 // Diff returns the changes as a unified diff with one line of context. A context line that may hold
@@ -38,7 +38,7 @@ func (f *Files) Diff() (diff []byte, needsUnidiffZero bool) {
 		}
 		for _, h := range hunks {
 			writeHunk(&out, lines, h)
-			needsUnidiffZero = needsUnidiffZero || lines[h.end-1].isChanged() && h.end < len(lines)
+			needsUnidiffZero = needsUnidiffZero || (lines[h.end-1].isChanged() && h.end < len(lines))
 		}
 	}
 	return out.Bytes(), needsUnidiffZero

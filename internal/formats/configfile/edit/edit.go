@@ -136,7 +136,7 @@ func (f *Files) ReplaceWord(at configfile.Location, column int, old, word string
 	text := f.lineAt(at)
 	found := regexp.MustCompile(`\b`+regexp.QuoteMeta(old)+`\b`).FindAllStringIndex(text, -1)
 	for _, span := range found {
-		if column > 0 && (span[0] == column || span[0] == column+1 && strings.ContainsAny(text[column:span[0]], `"'`)) {
+		if column > 0 && (span[0] == column || (span[0] == column+1 && strings.ContainsAny(text[column:span[0]], `"'`))) {
 			found = [][]int{span}
 		}
 	}
@@ -237,7 +237,7 @@ func (f *Files) Insert(anchor configfile.Property, name, value string, copiesIn 
 // environment variable, or a line of its server.properties, has copies.
 func (f *Files) forEachCopy(at configfile.Location, copiesIn []string, visit func(path string, index int)) {
 	text := f.lines[at.File][at.Line-1].text
-	if !slices.Contains(copiesIn, at.File) || !strings.Contains(text, "KAFKA_") && !strings.HasSuffix(at.File, ".properties") {
+	if !slices.Contains(copiesIn, at.File) || (!strings.Contains(text, "KAFKA_") && !strings.HasSuffix(at.File, ".properties")) {
 		visit(at.File, at.Line-1)
 		return
 	}

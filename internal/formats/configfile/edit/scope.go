@@ -86,7 +86,7 @@ func (s *Scope) HasOtherUses(file, before, after string, texts map[string]string
 		}
 		// Files without a mention of Kafka are not read, so a variable with a general name may have unknown uses.
 		count, isConfined := s.followReferences(names, isHCL, texts)
-		return !isConfined || !isNamed && (count > 0 || isHCL || configfile.IsEnvVarName(p.key))
+		return !isConfined || (!isNamed && (count > 0 || isHCL || configfile.IsEnvVarName(p.key)))
 	})
 }
 
@@ -150,8 +150,8 @@ type place struct {
 
 func (s *Scope) isAt(p place) bool {
 	isTopic := regex.Cached(`(?i)topics?(?:\b|_)`).MatchString
-	return s.keys.MatchString(p.key) || s.Includes("replication_factor") && regex.Cached(`(?i)replicas(?: |$)`).MatchString(p.key) &&
-		!strings.Contains(strings.ToLower(p.key), "sync") && (isTopic(p.key) || slices.ContainsFunc(p.context, isTopic))
+	return s.keys.MatchString(p.key) || (s.Includes("replication_factor") && regex.Cached(`(?i)replicas(?: |$)`).MatchString(p.key) &&
+		!strings.Contains(strings.ToLower(p.key), "sync") && (isTopic(p.key) || slices.ContainsFunc(p.context, isTopic)))
 }
 
 const wordPattern = `-?\w[\w.-]*`
@@ -192,7 +192,7 @@ func enclosingLines(text string, offset int) string {
 		line := strings.TrimLeft(text[start:end], " \t-")
 		own := end - start - len(line)
 		isKind := !hasKind && own <= indent && (strings.HasPrefix(line, "kind:") || strings.HasPrefix(line, `"kind"`))
-		if isKind || own < indent && strings.TrimSpace(line) != "" && line[0] != '#' {
+		if isKind || (own < indent && strings.TrimSpace(line) != "" && line[0] != '#') {
 			indent = own
 			hasKind = hasKind || isKind
 			out.WriteString(line)

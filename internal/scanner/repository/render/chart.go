@@ -191,8 +191,8 @@ func (l *chartLoader) addDependency(parent, sub *chart.Chart, subPath string) {
 			continue
 		}
 		key = cmp.Or(d.Alias, key)
-		isVendored = isVendored || d.Repository != "" && !strings.HasPrefix(d.Repository, "file:") && path.Base(path.Dir(subPath)) == "charts" &&
-			!slices.ContainsFunc(l.job.LinkedCharts, func(link LinkedChart) bool { return link.Folder == subPath })
+		isVendored = isVendored || (d.Repository != "" && !strings.HasPrefix(d.Repository, "file:") && path.Base(path.Dir(subPath)) == "charts" &&
+			!slices.ContainsFunc(l.job.LinkedCharts, func(link LinkedChart) bool { return link.Folder == subPath }))
 		if !l.isArchive(subPath) && !chartutil.IsCompatibleRange(d.Version, sub.Metadata.Version) {
 			d.Version = sub.Metadata.Version
 		}

@@ -288,7 +288,7 @@ func (h *helmfileRun) executeNested(t *gotemplate.Template, data any) (string, e
 	h.depth++
 	err := t.Execute(out, data)
 	h.depth--
-	if err == nil && len(out.Skipped) > 0 || err != nil && h.current < 0 {
+	if (err == nil && len(out.Skipped) > 0) || (err != nil && h.current < 0) {
 		h.current = caller
 		return "", errUnknown
 	}

@@ -124,7 +124,7 @@ const maxExpandedBytes = 8 << 20
 
 func parseMap(text string) (*yaml.Node, error) {
 	var file yaml.Node
-	if yaml.Unmarshal([]byte(text), &file) != nil || len(file.Content) > 0 && file.Content[0].Kind != yaml.MappingNode {
+	if yaml.Unmarshal([]byte(text), &file) != nil || (len(file.Content) > 0 && file.Content[0].Kind != yaml.MappingNode) {
 		return nil, errors.New("the file is not a valid YAML map")
 	}
 	if len(file.Content) == 0 {

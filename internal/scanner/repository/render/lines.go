@@ -168,7 +168,7 @@ func findLiterals(text string) (found []literal) {
 // splitNumber splits a number from its unit, such as Gi or ms.
 func splitNumber(text string) (number int64, unit string, ok bool) {
 	digits := strings.TrimRight(text, "KMGTBikmsdh")
-	if digits == "" || digits[0] != '-' && !unicode.IsDigit(rune(digits[0])) {
+	if digits == "" || (digits[0] != '-' && !unicode.IsDigit(rune(digits[0]))) {
 		return 0, "", false
 	}
 	number, err := strconv.ParseInt(digits, 10, 60) // The rest of the range is room for changes.

@@ -136,7 +136,7 @@ func (t *tracer) isOtherResource(in, out *line, source int) bool {
 	case in.file != source:
 		return kind != "ConfigMap" || t.job.Helm != nil
 	default:
-		return kind != out.resource.kind && !strings.Contains(kind, "{") || !strings.Contains(out.resource.name, name) && !strings.Contains(name, "{")
+		return (kind != out.resource.kind && !strings.Contains(kind, "{")) || (!strings.Contains(out.resource.name, name) && !strings.Contains(name, "{"))
 	}
 }
 
@@ -157,13 +157,13 @@ func (t *tracer) findSimilar(out *line, others []*line) (best *line) {
 		isEqual := in.value == out.value
 		hasAction := strings.Contains(in.value, "{")
 		isPlausible := isEqual || hasAction || len(out.literals) == 0
-		if !isPlausible || in.label != out.label && !strings.Contains(in.label, "{") || t.isOtherResource(in, out, source) {
+		if !isPlausible || (in.label != out.label && !strings.Contains(in.label, "{")) || t.isOtherResource(in, out, source) {
 			continue
 		}
 		score := in.words.countShared(&out.words) + weigh(isEqual, weightOfEqualValue) + weigh(in.file == source, weightOfSource) +
 			weigh(hasAction && !isEqual, weightOfAction) + weigh(in.path == out.path, weightOfContext) +
 			weigh(in.resource.name == out.resource.name, weightOfContext)
-		if best == nil || score > bestScore || score == bestScore && in.file > best.file { // A later file has precedence.
+		if best == nil || score > bestScore || (score == bestScore && in.file > best.file) { // A later file has precedence.
 			best = in
 			bestScore = score
 		}
@@ -318,7 +318,7 @@ func chooseChanges(targets []target, round, width int) map[site]string {
 	for _, target := range targets {
 		for i, s := range target.candidates {
 			_, _, isNumber := splitNumber(s.literal.text)
-			if changes[s] == "" && (isNumber && i < width || !isNumber && i == round) {
+			if changes[s] == "" && ((isNumber && i < width) || (!isNumber && i == round)) {
 				changes[s] = changeLiteral(s.literal.text, len(changes)+1)
 			}
 		}

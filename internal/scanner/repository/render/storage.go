@@ -52,7 +52,7 @@ type volume struct {
 func findEphemeralVolumes(documents []document, lines []*line) (volumes []volume) {
 	for i, l := range lines {
 		isInBroker := slices.Contains([]string{"StatefulSet", "Deployment", "Kafka", "KafkaNodePool"}, l.resource.kind)
-		if !isInBroker || l.key != "emptyDir" && (l.key != "type" || l.value != "ephemeral") {
+		if !isInBroker || (l.key != "emptyDir" && (l.key != "type" || l.value != "ephemeral")) {
 			continue
 		}
 		v := volume{documents[l.file].Source + " " + l.resource.name + l.path, []*line{l}}
@@ -70,7 +70,7 @@ func (t *tracer) findSwitches(volumes []volume) (switches []site) {
 	for _, s := range slices.Concat(t.byLiteral["false"], t.byLiteral["true"]) {
 		name := strings.ToLower(s.path + "." + s.key)
 		isEphemeral := clue.ContainsAny(name, "ephemeral", "emptydir")
-		isOff := isEphemeral && s.value == "true" || !isEphemeral && s.value == "false" && clue.ContainsAny(name, "persist", "storage", "pvc")
+		isOff := (isEphemeral && s.value == "true") || (!isEphemeral && s.value == "false" && clue.ContainsAny(name, "persist", "storage", "pvc"))
 		if isOff && !t.isSource[s.file] {
 			switches = append(switches, s)
 		}

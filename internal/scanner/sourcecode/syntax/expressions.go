@@ -32,7 +32,7 @@ func (p *parser) skipRestOfDeclaration() bool {
 func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 	operator := p.peek()
 	n := &Node{Kind: Assign, Text: "=", Left: target, Line: target.Line}
-	n.IsDeclaration = target.Kind == Name && (isDeclared || operator.isOneOf(":=") || p.is(Python) && operator.isOneOf("="))
+	n.IsDeclaration = target.Kind == Name && (isDeclared || operator.isOneOf(":=") || (p.is(Python) && operator.isOneOf("=")))
 	switch {
 	case p.accept("= := ??= ||="), isDeclared && p.accept("=> by"):
 	case p.accept("+= ++= |="):
@@ -140,9 +140,9 @@ func (p *parser) operand() *Node {
 		n := p.prefixed()
 		t := p.peek()
 		first := p.at(start)
-		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index || first.isOneOf("( [") && p.next == p.after(start)
-		isOperand := t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0 || t.kind == numberToken || t.kind == stringToken ||
-			n.Kind == Name && HasWord("const let var default", n.Text) && t.isOneOf("{") || t.isOneOf("@")
+		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index || (first.isOneOf("( [") && p.next == p.after(start))
+		isOperand := (t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0) || t.kind == numberToken || t.kind == stringToken ||
+			(n.Kind == Name && HasWord("const let var default", n.Text) && t.isOneOf("{")) || t.isOneOf("@")
 		if !isPrefix || !isOperand || t.startsLine || p.next == start {
 			return n
 		}
@@ -159,7 +159,7 @@ func (p *parser) prefixed() *Node {
 		t := p.peek()
 		keywords := [...]string{Go: "go defer", Python: "del", JavaScript: "void delete", TypeScript: "void delete", CSharp: ""}[p.language]
 		hasOperand := p.at(p.next+1).kind == wordToken && !p.at(p.next+1).startsLine
-		if p.accept("await async") || (hasOperand || p.is(Go)) && p.accept(keywords) {
+		if p.accept("await async") || ((hasOperand || p.is(Go)) && p.accept(keywords)) {
 			prefix = t.text
 		} else if !p.accept("& * ... typeof") && (!p.is(Go) || !p.accept("range")) {
 			break
@@ -180,7 +180,7 @@ func (p *parser) unary() *Node {
 	case p.peek().isOneOf("<-"):
 		before := p.at(p.next - 1)
 		operator := "<-"
-		if !p.peek().startsLine && (before.kind == wordToken && !before.isOneOf("case return") || before.isOneOf(") ]")) {
+		if !p.peek().startsLine && ((before.kind == wordToken && !before.isOneOf("case return")) || before.isOneOf(") ]")) {
 			operator = "send"
 		}
 		p.next++
@@ -323,7 +323,7 @@ func (p *parser) skipSuffix() bool {
 }
 
 func (p *parser) call(function *Node) *Node {
-	isSuper := function.Text == "super" && !p.is(Python) || function.Text == "__init__" && function.Left.Name() == "super"
+	isSuper := (function.Text == "super" && !p.is(Python)) || (function.Text == "__init__" && function.Left.Name() == "super")
 	if isSuper && p.base != "" {
 		function = p.add(&Node{Kind: Name, Text: p.base})
 	}
@@ -336,8 +336,8 @@ func (p *parser) call(function *Node) *Node {
 
 // hasInitializer reports whether the brace after n belongs to it.
 func (p *parser) hasInitializer(n *Node, isNew bool) bool {
-	isCallable := n.Kind == Name || n.Kind == Member || n.Kind == Call && n.Right == nil
-	return isNew || !p.peek().startsLine && isCallable && (p.is(Kotlin, Scala) || p.is(Go) && n.Kind != Call)
+	isCallable := n.Kind == Name || n.Kind == Member || (n.Kind == Call && n.Right == nil)
+	return isNew || (!p.peek().startsLine && isCallable && (p.is(Kotlin, Scala) || (p.is(Go) && n.Kind != Call)))
 }
 
 func (p *parser) initializer(n *Node) *Node {

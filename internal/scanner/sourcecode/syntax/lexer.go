@@ -158,7 +158,7 @@ func (l *lexer) convert(ctx context.Context, next chroma.Iterator, language Lang
 		start := end
 		end = min(end+len(t.Value), len(l.text))
 		isString := t.Type.InSubCategory(chroma.LiteralString) || depth > 0 || inRawString
-		if isString != inString || !isString && t.Type.InCategory(chroma.Comment) {
+		if isString != inString || (!isString && t.Type.InCategory(chroma.Comment)) {
 			l.flush(start, inString)
 		}
 		inString = isString
@@ -258,11 +258,11 @@ func (l *lexer) advance(end int) {
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
 func isWordByte(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || isDigit(c) || c == '_' || c == '$' || c >= utf8.RuneSelf
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || isDigit(c) || c == '_' || c == '$' || c >= utf8.RuneSelf
 }
 
 func lengthOfWord(text string, isNumber bool) (n int) {
-	for n < len(text) && (isWordByte(text[n]) || isNumber && text[n] == '.' && n+1 < len(text) && isDigit(text[n+1])) {
+	for n < len(text) && (isWordByte(text[n]) || (isNumber && text[n] == '.' && n+1 < len(text) && isDigit(text[n+1]))) {
 		n++
 	}
 	return n

@@ -36,7 +36,7 @@ func (p *parser) isUsingDirective() bool {
 	for p.at(last).kind == wordToken && p.at(last+1).isOneOf(". ::") {
 		last += 2
 	}
-	return p.at(p.next+1).isOneOf("using static") || p.peek().text == "using" && p.at(last).kind == wordToken && p.at(last+1).isOneOf("; =")
+	return p.at(p.next+1).isOneOf("using static") || (p.peek().text == "using" && p.at(last).kind == wordToken && p.at(last+1).isOneOf("; ="))
 }
 
 // caseLabel starts the branch for a case of a switch. Go's may send to a channel or receive from one.
@@ -61,7 +61,7 @@ func (p *parser) caseLabel() {
 	end := p.next
 	areLiterals := true
 	for ; p.at(end).kind != endToken && !p.at(end).isOneOf(": -> case"); end = p.after(end) {
-		if t := p.at(end); t.kind == stringToken || t.kind == numberToken && !p.at(end-1).isOneOf("-") {
+		if t := p.at(end); t.kind == stringToken || (t.kind == numberToken && !p.at(end-1).isOneOf("-")) {
 			labels = append(labels, strings.Trim(t.text, "\"'`"))
 		} else if t.text != "," {
 			areLiterals = false
@@ -152,8 +152,8 @@ func (p *parser) loopStatement() *Node {
 }
 
 func (p *parser) isSwitch(t *token) bool {
-	return t.isOneOf("switch") && !p.is(Python) || p.is(Kotlin) && t.isOneOf("when") || p.is(Go) && t.isOneOf("select") ||
-		p.is(Python) && t.isOneOf("case") && t.startsLine && !p.at(p.next+1).isOneOf("= .")
+	return (t.isOneOf("switch") && !p.is(Python)) || (p.is(Kotlin) && t.isOneOf("when")) || (p.is(Go) && t.isOneOf("select")) ||
+		(p.is(Python) && t.isOneOf("case") && t.startsLine && !p.at(p.next+1).isOneOf("= ."))
 }
 
 func (p *parser) isFunctionKeyword(t *token) bool {
@@ -161,8 +161,8 @@ func (p *parser) isFunctionKeyword(t *token) bool {
 }
 
 func (p *parser) isClassKeyword(t *token) bool {
-	return !p.is(Go) && t.isOneOf("class") || !p.is(Go, Python) && t.isOneOf("interface") ||
-		p.is(Java, CSharp) && t.isOneOf("record enum struct") || p.is(Scala) && t.isOneOf("object trait")
+	return (!p.is(Go) && t.isOneOf("class")) || (!p.is(Go, Python) && t.isOneOf("interface")) ||
+		(p.is(Java, CSharp) && t.isOneOf("record enum struct")) || (p.is(Scala) && t.isOneOf("object trait"))
 }
 
 func (p *parser) returnStatement() *Node {
@@ -186,7 +186,7 @@ func (p *parser) ifStatement() *Node {
 	if p.peek().isOneOf(";") && p.at(p.next+1).isOneOf("else") {
 		p.next++
 	}
-	if p.accept("else") || p.is(Python) && p.peek().isOneOf("elif") {
+	if p.accept("else") || (p.is(Python) && p.peek().isOneOf("elif")) {
 		d.Default = d.add(p.alternative(p.body))
 	}
 	return p.add(&Node{Kind: Choice, Items: d.Arms})
@@ -238,7 +238,7 @@ func (p *parser) header() (last *Node) {
 // startsBody reports whether a token is the brace after a header of Go or Python, and not that of a literal.
 func (p *parser) startsBody(i int) bool {
 	following := p.at(p.after(i))
-	return p.at(i).isImplied || p.is(Go) && p.at(i).isOneOf("{") && (following.startsLine || following.isOneOf("else ;"))
+	return p.at(i).isImplied || (p.is(Go) && p.at(i).isOneOf("{") && (following.startsLine || following.isOneOf("else ;")))
 }
 
 func (p *parser) goType() *Node {
@@ -286,7 +286,7 @@ func (p *parser) isMethod() bool {
 		return false
 	}
 	following := p.at(p.after(open))
-	return p.isClassBody && !p.inValue || following.isOneOf("{") && (p.is(CSharp) && !p.inValue || !following.startsLine && !p.is(CSharp))
+	return (p.isClassBody && !p.inValue) || (following.isOneOf("{") && ((p.is(CSharp) && !p.inValue) || (!following.startsLine && !p.is(CSharp))))
 }
 
 // function parses the parameters and the body of a function. A constructor gets the name of its class.
@@ -330,7 +330,7 @@ func (p *parser) skipToBody(starts string) {
 		t := p.peek()
 		before := p.at(p.next - 1)
 		switch {
-		case t.isOneOf("{") && (before.isOneOf("interface struct") || p.is(TypeScript) && before.isOneOf(": | &")):
+		case t.isOneOf("{") && (before.isOneOf("interface struct") || (p.is(TypeScript) && before.isOneOf(": | &"))):
 		case t.kind == endToken, t.isOneOf(starts) && (!p.is(Python) || t.isImplied), t.isOneOf(";"), t.isOneOf(",") && p.mode != statements:
 			return
 		case t.startsLine && !t.isOneOf(": throws where extends implements with") && !before.isOneOf(", :"):
@@ -347,7 +347,7 @@ func (p *parser) lambda() *Node {
 		arrow = p.afterTypeArguments(arrow + 2)
 	}
 	isProperty := p.is(CSharp) && p.isClassBody && !p.inValue
-	if isProperty || !p.at(arrow).isOneOf("=>") && !(p.is(Java) && p.at(arrow).isOneOf("->")) {
+	if isProperty || (!p.at(arrow).isOneOf("=>") && !(p.is(Java) && p.at(arrow).isOneOf("->"))) {
 		return nil
 	}
 	outer := p.state

@@ -129,7 +129,7 @@ func (n *Node) Name() string {
 	for n != nil && n.Kind == Call {
 		n = n.Left
 	}
-	if n == nil || n.Kind != Name && n.Kind != Member {
+	if n == nil || (n.Kind != Name && n.Kind != Member) {
 		return ""
 	}
 	return n.Text
